@@ -67,7 +67,7 @@ public sealed record HsmReport
     public string[] RejectingReceivers { get; init; } = [];
     public LimitUse[] Limits { get; init; } = [];
 
-    /// <summary>Null if hsm.json is not valid, or if the HSM runs release 0.10.0 or an earlier one.</summary>
+    /// <summary>Null if hsm.json is not valid.</summary>
     public SettingsReport? Settings { get; init; }
 
     /// <summary>When each CA for client certificates expires, by its reference.</summary>

@@ -23,20 +23,6 @@ public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted,
     public static LimitUse Of(string name, (int Count, int Max, ulong Evicted, ulong Refused) read) =>
         new(name, (ulong)read.Count, (ulong)read.Max, read.Evicted, read.Refused);
 
-    /// <summary>Finds the limits among an HSM's metrics.</summary>
-    public static IEnumerable<LimitUse> FindIn(IReadOnlyDictionary<string, ulong> counters) =>
-        from used in counters
-        where used.Key.StartsWith(UsedMetric + LabelStart, StringComparison.Ordinal)
-        let label = used.Key[UsedMetric.Length..]
-        where counters.ContainsKey(MaxMetric + label)
-        select new LimitUse(
-            label[LabelStart.Length..^2], // the NAME in {limit="NAME"}
-            used.Value,
-            counters[MaxMetric + label],
-            counters.GetValueOrDefault(EvictedMetric + label),
-            counters.GetValueOrDefault(RefusedMetric + label)
-        );
-
     public Counter[] ToCounters() =>
         [
             new(AddLabel(UsedMetric), Used, IsGauge: true),

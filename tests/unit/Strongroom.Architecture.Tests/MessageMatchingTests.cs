@@ -12,8 +12,6 @@ public sealed partial class MessageMatchingTests
     // The files that read texts which this release does not choose, each with the author of these texts.
     private static readonly Dictionary<string, string> Exceptions = new()
     {
-        ["EarlierReports.cs"] = "servers of earlier releases",
-        ["DescribedHsm.cs"] = "HSMs up to release 0.10.0",
         ["HsmCauses.cs"] = "HSMs of all releases. Released clients would refuse a reply with a code",
         ["JsonFault.cs"] = ".NET's reader of JSON",
         ["EtcdErrors.cs"] = "etcd and gRPC",

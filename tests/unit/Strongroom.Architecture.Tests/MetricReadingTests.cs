@@ -17,7 +17,6 @@ public sealed class MetricReadingTests
     public void Only_listed_files_name_metrics() =>
         AssertOnlyIn(
             "(?<!lib)strongroom_",
-            "DescribedHsm", // Reads HSMs of earlier releases.
             "RemoteHsms", // A sealed HSM answers other machines only at /metrics.
             "DeploymentHealth", // Writes the servers' own metrics, like the next three.
             "MetricsServer",
@@ -26,7 +25,7 @@ public sealed class MetricReadingTests
         );
 
     [Fact]
-    public void Counters_of_HSMs_are_only_printed() => AssertOnlyIn(@"\.Counters\b", "DescribedHsm", "PrintedHsm");
+    public void Counters_of_HSMs_are_only_printed() => AssertOnlyIn(@"\.Counters\b", "PrintedHsm");
 
     private static void AssertOnlyIn(string pattern, params string[] files)
     {

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Upgrades;
+using Strongroom.Deployment.Processes;
 using Strongroom.Metrics;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -89,22 +89,25 @@ public sealed class ClusterControl(Layout layout)
         return await (Liveness?.AskAsync(limit => ReadReportAsync(control, limit), cancel) ?? ReadReportAsync(control, cancel));
     }
 
-    /// <summary>Returns the report of an HSM of any release.</summary>
+    /// <exception cref="HsmRefusedException">The HSM is too old, or so new that its report has another format.</exception>
     internal static async Task<HsmReport> ReadReportAsync(ControlClient control, CancellationToken cancel)
     {
+        GetHsmReportReply reply;
         try
         {
-            if (await control.GetReportAsync(cancel) is { Format: HsmReport.Format } reply)
-            {
-                return HsmReport.Parse(reply.Report.Span);
-            }
+            reply = await control.GetReportAsync(cancel);
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {
-            // The HSM runs release 0.10.0 or an earlier one.
+            throw new HsmRefusedException(nameof(Function.GetHsmReport), refused.Rv, TooOldPrograms.Cause);
         }
 
-        return EarlierReleases.ReportIn(await control.DescribeAsync(cancel));
+        if (reply.Format != HsmReport.Format)
+        {
+            throw new HsmRefusedException(nameof(Function.GetHsmReport), Ckr.FunctionFailed, "it runs a later version. Use that version's programs");
+        }
+
+        return HsmReport.Parse(reply.Report.Span);
     }
 
     public async Task<GetCertificatesReply> GetCertificatesAsync(DeployedCluster cluster, CancellationToken cancel)

@@ -22,4 +22,7 @@ public sealed record HsmDescription(string Hsm, CloudHsmState State, string Caus
 
     [JsonIgnore]
     public bool IsSealed { get; init; }
+
+    /// <summary>Whether an HSM of another machine runs a version that this one can't work with.</summary>
+    internal bool IsTooOld { get; init; }
 }

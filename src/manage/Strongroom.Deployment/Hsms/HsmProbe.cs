@@ -1,5 +1,4 @@
 using Strongroom.Client;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms;
@@ -10,8 +9,7 @@ namespace Strongroom.Deployment.Hsms;
 /// <param name="ShareSet">The id of the set of shares that opens the HSM; empty if it has none.</param>
 public sealed record HsmProbe(string Cluster, string Failure, TimeSpan ClockOffset = default, string ShareSet = "")
 {
-    /// <returns>Null for an HSM before release 0.10, which has no probe.</returns>
-    internal static async Task<HsmProbe?> RunAsync(HsmClient client, string cluster, CancellationToken cancel)
+    internal static async Task<HsmProbe> RunAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
         try
         {
@@ -20,7 +18,7 @@ public sealed record HsmProbe(string Cluster, string Failure, TimeSpan ClockOffs
         }
         catch (HsmRefusedException refusal)
         {
-            return refusal.Rv == Ckr.FunctionNotSupported ? null : new(cluster, refusal.Cause);
+            return new(cluster, refusal.Cause);
         }
     }
 }

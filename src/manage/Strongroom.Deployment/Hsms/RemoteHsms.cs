@@ -1,5 +1,7 @@
 using System.Net;
 using Strongroom.Client;
+using Strongroom.Deployment.Processes;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms;
@@ -44,7 +46,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         return await FindTroubleAtAsync(hsm, async (client, within) => await client.GetClusterInfoAsync(within), cancel) is NoTrouble;
     }
 
-    /// <summary>Uses a key at one HSM. Returns null if that can't be tried, because the HSM is too old or this machine has no client certificate.</summary>
+    /// <summary>Uses a key at one HSM. Returns null if that can't be tried, because this machine has no client certificate.</summary>
     public async Task<HsmProbe?> ProbeAsync(IPEndPoint hsm, CancellationToken cancel)
     {
         HsmProbe? probe = null;
@@ -78,15 +80,22 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         var options = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
         GetClusterInfoReply? info = null;
         HsmProbe? probe = null;
+        var refusesProtocol = false;
         var trouble = await FindTroubleAsync(options, AskVersionAndProbeAsync, AnswerWithin, cancel);
         if (trouble is NoTrouble)
         {
             return new(place.Hsm, CloudHsmState.Active, Cause: "", place.Address, place.Zone)
             {
                 Version = info?.Version,
+                IsTooOld = TooOldPrograms.IsTooOld(info?.Version),
                 RootOfTrust = info?.RootOfTrust,
                 Probe = probe,
             };
+        }
+
+        if (refusesProtocol)
+        {
+            return new(place.Hsm, CloudHsmState.Degraded, TooOldPrograms.Cause, place.Address, place.Zone) { IsTooOld = true };
         }
 
         var isSealed = await IsSealedAsync(place, cancel);
@@ -94,7 +103,16 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
 
         async Task<HsmProbe?> AskVersionAndProbeAsync(HsmClient client, CancellationToken within)
         {
-            info = await client.GetClusterInfoAsync(within);
+            try
+            {
+                info = await client.GetClusterInfoAsync(within);
+            }
+            catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
+            {
+                refusesProtocol = true;
+                throw;
+            }
+
             probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
             return probe;
         }

@@ -25,7 +25,7 @@ public sealed partial record Machine(string Name, string Zone, string Address, s
     /// <summary>Whether its removal has begun. It then can't remove another machine, so removals at the same time always leave one HSM.</summary>
     public bool IsBeingRemoved { get; init; }
 
-    /// <summary>Whether admins have approved its removal with <c>--stolen</c>. That applies to every later run. Release 0.9.0 does not record it.</summary>
+    /// <summary>Whether admins have approved its removal with <c>--stolen</c>. That applies to every later run.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStolen { get; init; }
 

@@ -21,7 +21,7 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>The hashes of the certificates of the machines that it counts as a part of the cluster.</summary>
     public string[] Trusts { get; init; } = [];
 
-    /// <summary>The codes of its own faults. Null before release 0.10, and if its HSM has not answered in time.</summary>
+    /// <summary>The codes of its own faults. Null if its HSM has not answered in time.</summary>
     public string[]? Faults { get; init; }
 
     /// <summary>Whether calls to its HSM fail, even if that is active.</summary>
@@ -41,7 +41,6 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>Null unless it has seen commits that the cluster's store lacks.</summary>
     public ForkReport? Fork { get; init; }
 
-    /// <summary>Null before release 0.11.</summary>
     public MachineSpeed? Speed { get; init; }
 
     /// <summary>Whether its APIs fail their health checks only because it leaves the calls to a faster machine.</summary>

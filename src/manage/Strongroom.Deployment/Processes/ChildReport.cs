@@ -15,7 +15,7 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 
     public const string KmipName = "KMIP clients";
 
-    /// <summary>The version of the process that has sent this report. Null if that version is 0.1.0.</summary>
+    /// <summary>The version of the process that has sent this report.</summary>
     public string? SenderVersion { get; init; }
 
     /// <summary>The limits of all listeners of the servers. Only the report of the KMS has them.</summary>
@@ -27,19 +27,19 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
     /// <summary>The findings of the servers' own loops. Only the report of the KMS has this.</summary>
     public ReportedFinding[]? Findings { get; init; }
 
-    /// <summary>The name of the KMS's obstacle, if it does not serve. It is a text, because a later release may add names. Null up to release 0.9.0.</summary>
+    /// <summary>The name of the KMS's obstacle, if it does not serve. It is a text, because a later release may add names.</summary>
     public string? Obstacle { get; init; }
 
     /// <summary>Why the service can't unseal this HSM with its stored passphrase. Null if nothing has failed.</summary>
     public string? PassphraseFault { get; init; }
 
-    /// <summary>Where the KMIP server listens. Null for other parts, and up to release 0.9.0.</summary>
+    /// <summary>Where the KMIP server listens. Null for other parts.</summary>
     public string? Address { get; init; }
 
-    /// <summary>Changes when the process that answers runs another program. Null before release 0.11.0.</summary>
+    /// <summary>Changes when the process that answers runs another program.</summary>
     public string? SenderStart { get; init; }
 
-    /// <summary>The systemd service that runs the supervisor. Null if there is none, and before release 0.12.0.</summary>
+    /// <summary>The systemd service that runs the supervisor. Null if there is none, and in release 0.11.0.</summary>
     public string? Unit { get; init; }
 
     /// <summary>Whether the supervisor lacks a change of its unit. Release 0.11.0 sets this only for <see cref="SupervisorVerb.Reload"/>.</summary>

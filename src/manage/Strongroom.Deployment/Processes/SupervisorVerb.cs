@@ -17,6 +17,6 @@ public enum SupervisorVerb : byte
     /// <summary>Only for the servers: refuse calls, and sign the end of the trail.</summary>
     CloseTrail = (byte)'c',
 
-    /// <summary>Only for the supervisor: stop the servers, and run the installed program in this process. The HSMs and etcd continue. Since 0.11.0.</summary>
+    /// <summary>Only for the supervisor: stop the servers, and run the installed program in this process. The HSMs and etcd continue.</summary>
     Renew = (byte)'x',
 }

@@ -2,9 +2,6 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
-using Strongroom.Kms;
-using Strongroom.Metrics;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Upgrades;
 
@@ -33,15 +30,6 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
             _files.Retire();
         }
     }
-
-    /// <summary>Returns the report of an HSM that does not know GetHsmReport.</summary>
-    internal static HsmReport ReportIn(DescribeHsmReply reply) => new DescribedHsm(reply).ToReport();
-
-    /// <summary>Parses why the KMS does not serve. Earlier releases report only a text, without a code.</summary>
-    internal static KmsObstacle KmsObstacleIn(string cause) => EarlierReports.ParseKmsObstacle(cause);
-
-    /// <summary>Returns where the KMIP server listens, from a report without an address.</summary>
-    internal static string KmipAddressIn(string cause) => EarlierReports.ParseKmipAddress(cause);
 
     /// <summary>Adds the id to an acceptance step of release 0.10.0, which records only the names of steps.</summary>
     /// <remarks>No code looks for the ids of other steps.</remarks>

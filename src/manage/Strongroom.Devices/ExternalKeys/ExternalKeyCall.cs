@@ -10,7 +10,7 @@ using Strongroom.Store.Trust;
 namespace Strongroom.Devices.ExternalKeys;
 
 /// <summary>
-/// Answers one call of an HSM, in a process that the HSM has started for it. An HSM of an earlier release can be the caller, so the format is fixed. The
+/// Answers one call of an HSM, in a process that the HSM has started for it. An HSM of 0.11.0 can be the caller, so the format is fixed. The
 /// arguments are: wrap, unwrap, try or check; the root of trust; the key; the file of variables; the HSM's id; DIR. The answer has one byte that is 0 for success,
 /// the length in two bytes (big-endian), and the result or the cause of the failure.
 /// </summary>

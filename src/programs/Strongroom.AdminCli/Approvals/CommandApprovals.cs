@@ -41,7 +41,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <summary>The cluster's id. Null stands for the deployment's only cluster.</summary>
     public string? ClusterId { get; set; } = parsed.GetValue(ClusterCommand.Cluster);
 
-    /// <summary>Whether the command waits for approvals without <c>--wait</c>, if it runs on a terminal. Released commands must not.</summary>
+    /// <summary>Whether the command waits for approvals without <c>--wait</c>, if it runs on a terminal. Commands that did not wait in 0.11.0 must not.</summary>
     public bool WaitsOnTerminal { get; init; }
 
     /// <summary>Whether the command line asks for passwords or for a token file.</summary>

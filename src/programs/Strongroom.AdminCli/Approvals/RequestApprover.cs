@@ -78,12 +78,11 @@ internal sealed class RequestApprover(ParseResult parsed, DeployedCluster cluste
         return new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", byFile);
     }
 
-    /// <summary>Opens an approval request for a change, in a form that HSMs of earlier releases accept too.</summary>
+    /// <summary>Opens an approval request for a change.</summary>
     public async Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel)
     {
-        var adapted = await new EarlierHsms(new ClusterControl(parsed.Layout()), cluster).AdaptAsync(change, cancel);
         var requester = AdminCredentialsInput.NamesOf(parsed)[0];
-        return await _requests.OpenAsync(adapted.OperationTextOf(requester), question: "", service, cancel);
+        return await _requests.OpenAsync(change.OperationTextOf(requester), question: "", service, cancel);
     }
 
     public static Task AwaitSignaturesAsync(int needed, string file, Func<Task> useSignatures)

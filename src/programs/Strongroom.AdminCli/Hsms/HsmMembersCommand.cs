@@ -97,7 +97,7 @@ internal static class HsmMembersCommand
         var hasReceipt = parsed.GetValue(Receipt) is not null;
         if (await removal.FindLossWarningAsync(cluster, id, hasReceipt, cancel) is { } warning)
         {
-            // Ask only if a person types the passwords. Older scripts expect no question, even with a terminal.
+            // Ask only if a person types the passwords. Scripts for 0.11.0 expect no question, even with a terminal.
             if (!approvals.AreTyped)
             {
                 Screen.Warning($"Warning: {warning}");

@@ -9,7 +9,8 @@ internal static class UpgradeCommand
     public static Option<bool> Check { get; } =
         new("--check")
         {
-            Description = "change nothing. Print the steps that apply, and whether you can go back. Run it from the new package, before you install that",
+            Description =
+                "change nothing. Print which way of upgrading applies, its steps, and the way back. Run it from the new package, before you install that",
         };
 
     public static Command Create() =>

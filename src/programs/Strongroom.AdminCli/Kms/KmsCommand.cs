@@ -94,7 +94,7 @@ internal static class KmsCommand
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var epochs = await admin.ListTokenEpochsAsync(cancel);
 
-        // Scripts for earlier releases read the JSON member "epoch".
+        // Scripts for 0.11.0 read the JSON member "epoch".
         string[] headings = [parsed.WantsJson() ? "epoch" : "number", "began", "ends", "waits for"];
         Results.Print(parsed, headings, epochs, epoch => [Cell.Number(epoch.Epoch), Day(epoch.Begun), Day(epoch.Ends), epoch.WaitsFor]);
         if (!parsed.WantsJson())

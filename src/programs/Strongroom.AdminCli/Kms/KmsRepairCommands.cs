@@ -87,7 +87,6 @@ internal static class KmsRepairCommands
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = kms.Cluster };
         var clusters = new ClusterControl(parsed.Layout());
-        await new EarlierHsms(clusters, clusters.Find(kms.Cluster)).RequireReadableAsync(statement, cancel);
         var credentials = approvals.AskAdmins(purpose);
         ReadOnlyMemory<byte> approval = default;
         await approvals.RunAsync(async () => approval = await clusters.ApproveRepairAsync(clusters.Find(kms.Cluster), statement, credentials, cancel), cancel);

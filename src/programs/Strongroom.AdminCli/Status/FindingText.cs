@@ -5,7 +5,7 @@ namespace Strongroom.AdminCli.Status;
 /// <summary>Prints findings for people.</summary>
 internal static class FindingText
 {
-    // These warnings say that a part does not serve. Scripts for release 0.9.0 read that from the same stream as faults.
+    // These warnings say that a part does not serve. Scripts read that from the same stream as faults.
     private static readonly FindingKind[] Outages = [FindingKind.OtherHsmSealed, FindingKind.EtcdMemberDown];
 
     /// <param name="printFault">Prints faults and outages. All other findings go to standard error.</param>

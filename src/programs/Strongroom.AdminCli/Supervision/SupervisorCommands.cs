@@ -82,6 +82,7 @@ internal static class SupervisorCommands
             throw new RefusalException($"There is nothing to start in {layout.Root}.", NextCommand.ToCreateHsm(layout.Root));
         }
 
+        await new TooOldPrograms(layout).RequireMayStartAsync(cancel);
         CreateMissingEndpoint(layout);
         await new OutdatedProcesses(layout, TimeProvider.System).RestartAsync(cancel);
         var versionConflict = await new SupervisorControl(layout).TakeOverAsync(cancel);
@@ -225,13 +226,19 @@ internal static class SupervisorCommands
         // The loop below asks again if a command has started yet another supervisor meanwhile.
         var control = new SupervisorControl(layout);
         var isService = Environment.ProcessId == 1 || unit is not null;
-        if (isService)
-        {
-            await control.YieldToServiceAsync(cancel);
-        }
-
         try
         {
+            // A renewed supervisor has just stopped the servers, and must start them again.
+            if (!RenewedProcess.IsCurrentProcess)
+            {
+                await new TooOldPrograms(layout).RequireMayStartAsync(cancel);
+            }
+
+            if (isService)
+            {
+                await control.YieldToServiceAsync(cancel);
+            }
+
             do
             {
                 var hasRun = await supervisor.RunAsync(); // false if another supervisor runs
@@ -243,7 +250,7 @@ internal static class SupervisorCommands
         }
         catch (Exception failed) when (systemd.PrintsToJournal && failed is IOException or UnauthorizedAccessException or RefusalException)
         {
-            var line = $"{JournalPriority.Error}the supervisor can't run: {failed.Message}";
+            var line = $"{JournalPriority.Error}the supervisor can't run: {failed.Message} {(failed as RefusalException)?.Remedy}".TrimEnd();
             await Console.Error.WriteLineAsync(line, CancellationToken.None);
             return 1;
         }

@@ -99,25 +99,12 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
 
     private async Task<ReadOnlyMemory<byte>> GenerateTokenAsync(ApprovedChange change, CancellationToken cancel)
     {
-        try
+        if (change.Key.IsEmpty)
         {
-            if (change.Key.IsEmpty)
-            {
-                return await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel);
-            }
+            return await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel);
+        }
 
-            var request = new GenerateEnrolmentTokenRequest((ulong)change.Operation, change.Target, change.Key);
-            return (await client.CallAsync<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(request, cancel)).ApprovalData;
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported && !change.Key.IsEmpty)
-        {
-            // Release 0.9.0 can't put a key into a token, so retry without it. Approvers then see "ANY key".
-            return await GenerateTokenAsync(change with { Key = default }, cancel);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            // During an upgrade of the cluster, an HSM may still have an earlier release. The tokens of such an HSM name only the service.
-            return await client.GenerateQuorumTokenAsync(service, key: null, cancel);
-        }
+        var request = new GenerateEnrolmentTokenRequest((ulong)change.Operation, change.Target, change.Key);
+        return (await client.CallAsync<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(request, cancel)).ApprovalData;
     }
 }

@@ -43,7 +43,7 @@ public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> 
         }
         catch (HsmRefusedException refused) when (!IsAboutAdmins(refused))
         {
-            return DescribeObstacle(refused.Rv == Ckr.FunctionNotSupported ? "it runs an older release" : refused.Cause);
+            return DescribeObstacle(refused.Cause);
         }
         catch (HsmUnreachableException)
         {

@@ -15,7 +15,7 @@ public static class ApprovalText
     {
         if (operationText.Split(' ', 5) is not ["as", var admin, var name, var role, var target])
         {
-            // The warning is not part of the approved text, because earlier releases compare that text.
+            // The warning is not part of the approved text, because the HSMs compare that text.
             var isForAll = operationText.Contains("callers []", StringComparison.Ordinal);
             return Printable.Text(operationText) + (isForAll ? ". An empty list of callers means ALL callers" : "");
         }

@@ -1,7 +1,6 @@
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
@@ -143,14 +142,6 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         {
             await using var control = await ConnectAsync(cancel);
             await control.ApproveWithPasswordsAsync(request.Id, credentials, answer, cancel);
-        }
-        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
-        {
-            throw new RefusalException(
-                $"Passwords can't approve request {request.Number} (code {OperationTexts.Code(request.Acts)}), because the HSM runs an older release.",
-                $"{HowToApprove}\nThen repeat this command.",
-                refused
-            );
         }
         catch (HsmRefusedException refused) when (refused.Reason is RefusalReason.TooFewAdmins && DescribeWait(request) is { } text)
         {

@@ -7,7 +7,6 @@ using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Setup.Ceremony;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Certificates;
@@ -81,16 +80,6 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     private async Task AskAsync(HsmRecord hsm, Func<ControlClient, Task> ask)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
-        try
-        {
-            await ask(control);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            throw new RefusalException(
-                $"{hsm.Hsm} runs an older version, which can't renew this certificate. Restart it first with `strongroom hsm restart`.",
-                inner: refusal
-            );
-        }
+        await ask(control);
     }
 }

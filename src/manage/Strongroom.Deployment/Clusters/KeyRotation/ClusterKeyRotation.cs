@@ -3,7 +3,6 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 
@@ -32,7 +31,6 @@ public sealed class ClusterKeyRotation(
         new(
             "cluster rotate-key",
             [
-                Check("check that the HSMs can rotate", ReadAsync),
                 Change("begin a new epoch, with the admins' approvals", BeginAsync),
                 Ensure("wait until all records have the new key", AwaitRecordsAsync),
                 Ensure("wait until all HSMs have confirmed it", AwaitHsmsAsync),
@@ -72,7 +70,6 @@ public sealed class ClusterKeyRotation(
     /// <param name="days">The interval; null: never.</param>
     public async Task ScheduleAsync(int? days, CancellationToken cancel)
     {
-        await ReadAsync(cancel); // refuses an HSM that is too old, before admins are asked
         var interval = days ?? 0; // The protocol uses 0 for "never".
         await approve(new(ApprovedOperation.ScheduleClusterRotation, interval.ToString(CultureInfo.InvariantCulture)), () =>
             admin.CallAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(new((ulong)interval), cancel)
@@ -83,17 +80,8 @@ public sealed class ClusterKeyRotation(
     }
 
     /// <summary>Reads the progress from one HSM.</summary>
-    public async Task<GetClusterRotationReply> ReadAsync(CancellationToken cancel)
-    {
-        try
-        {
-            return await admin.CallAsync<GetClusterRotationRequest, GetClusterRotationReply>(new(), cancel);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            throw new RefusalException("An HSM runs a program that can't replace the cluster key.", "Upgrade every HSM first.", refusal);
-        }
-    }
+    public Task<GetClusterRotationReply> ReadAsync(CancellationToken cancel) =>
+        admin.CallAsync<GetClusterRotationRequest, GetClusterRotationReply>(new(), cancel);
 
     // Waits until the rotation is finished. Any progress restarts the timer, so only a standstill ends the wait early.
     private async Task AwaitRecordsAsync(CancellationToken cancel)

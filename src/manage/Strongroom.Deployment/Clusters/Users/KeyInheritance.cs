@@ -1,7 +1,6 @@
 using System.Text;
 using Strongroom.Client;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Users;
@@ -15,18 +14,11 @@ public static class KeyInheritance
     /// <exception cref="HsmRefusedException">One of the users does not exist.</exception>
     public static async Task<string?> FindConflictAsync(HsmClient admin, string name, string newOwner, CancellationToken cancel)
     {
-        try
-        {
-            var request = new DescribeUserRequest(name, After: 0, newOwner);
-            var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(request, cancel)).Namesakes;
-            return namesakes is []
-                ? null
-                : $"{newOwner} can use objects with the same label or id as these, so its programs could get the wrong one: {DescribeObjects(namesakes)}.";
-        }
-        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
-        {
-            return null; // The HSM is too old to tell.
-        }
+        var request = new DescribeUserRequest(name, After: 0, newOwner);
+        var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(request, cancel)).Namesakes;
+        return namesakes is []
+            ? null
+            : $"{newOwner} can use objects with the same label or id as these, so its programs could get the wrong one: {DescribeObjects(namesakes)}.";
     }
 
     /// <summary>Returns the handles and labels of the first objects.</summary>

@@ -16,17 +16,6 @@ internal static class HsmSettings
         return IPAddress.TryParse(text, out var address) ? address.ToString() : null;
     }
 
-    /// <summary>Whether the HSM's disk has room for the rest of its audit log.</summary>
-    public static bool HasRoomForLog(Layout layout, HsmId hsm)
-    {
-        const long DefaultMiB = 8192;
-        var capacity = ((long?)SavedJson.ReadNode(layout.HsmSettings(hsm))?["audit"]?["capacityMiB"] ?? DefaultMiB) << 20;
-        var log = new DirectoryInfo(Path.Combine(layout.Hsm(hsm), "audit"));
-        var free = new DriveInfo(layout.Hsm(hsm)).AvailableFreeSpace;
-        var used = log.Exists ? log.EnumerateFiles().Sum(file => file.Length) : 0;
-        return free + used >= capacity;
-    }
-
     /// <summary>Adds or replaces the FIPS provider, in the same way as <see cref="WriteAddress"/>.</summary>
     public static void WriteFips(Layout layout, HsmId hsm, FipsFiles fips) => WriteJson(layout, hsm, "fips", fips.ToJson().ToJsonString(), mayAdd: true);
 

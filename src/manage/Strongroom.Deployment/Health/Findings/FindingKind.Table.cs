@@ -150,7 +150,7 @@ public sealed partial record FindingKind
         Note(
             "hsm-not-probed",
             "An HSM reports that it works, but this machine could not test it with a key operation.",
-            "If the cluster enforces mTLS, give this machine a client certificate. If the HSM runs an earlier release, restart it."
+            "If the cluster enforces mTLS, give this machine a client certificate."
         );
     public static FindingKind HsmPortClosed { get; } =
         Fault("hsm-port-closed", "No other machine reaches the HSM's port 2223.", "Open that port in the firewall.", stops: Calls.Hsm);

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Health.Rules;
 
@@ -19,6 +20,11 @@ internal static class VersionRules
 
         string Remedy(Part part)
         {
+            if (TooOldPrograms.IsTooOld($"{part.Version}"))
+            {
+                return $"It is too old to run beside {installed}. {TooOldPrograms.HowToStop}";
+            }
+
             var upgrade = OwnCommand.Of("upgrade", "--dir", status.Directory);
             if (!part.IsHere)
             {
@@ -32,12 +38,15 @@ internal static class VersionRules
     // Leaves out the parts that did not answer.
     private static IEnumerable<Part> ListRunningParts(DeploymentStatus status)
     {
+        // A machine names its version even while its HSM is sealed, or refuses this version's protocol.
+        var tooOld = (status.Machines?.Observed ?? []).Where(machine => !machine.IsOwn && TooOldPrograms.IsTooOld(machine.State?.Version));
         Part?[] parts =
         [
             ParsePart("the process of the servers", status.ServersVersion, isHere: true),
             .. status.Hsms.Select(hsm => ParsePart(hsm.Hsm, hsm.Report.Version, isHere: true)),
             .. status.OtherServers.Select(server => ParsePart($"the KMS server {server.Server}", server.Version, isHere: false)),
             .. status.Elsewhere.Select(hsm => ParsePart($"{hsm.Hsm} ({hsm.Address})", hsm.Version, isHere: false)),
+            .. tooOld.Select(machine => ParsePart($"the machine {machine.Machine.Name}", machine.State!.Version, isHere: false)),
         ];
         return parts.OfType<Part>();
     }

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Health.Status;
@@ -20,11 +19,6 @@ internal sealed class ServersReader(Layout layout)
     public DeploymentStatus AddServerStates(DeploymentStatus status, ChildReport[]? answer)
     {
         var process = status.Processes?.GetValueOrDefault(ServersProgram.Name);
-        if (process is null)
-        {
-            // A supervisor that reports no process for the servers runs them itself.
-            answer ??= status.Processes?.Values.Where(child => child.Name is ChildReport.EndpointName or ChildReport.KmsName).ToArray();
-        }
 
         // `trouble` says why the process has not answered. It is null if it has, and empty if the process is starting.
         var causeWithoutProcess = status.SupervisorPid == 0 ? "it is not started" : "it has not answered";
@@ -44,7 +38,7 @@ internal sealed class ServersReader(Layout layout)
             Kms = kms,
             Servers = needsOwnRow ? [new(ServersProgram.Name, IsServing: false, trouble!)] : [.. others],
             AreServersSilent = answer is null,
-            ServersVersion = reports.Values.Select(report => report.SenderVersion ?? InstalledPrograms.UnreportedVersion).FirstOrDefault(),
+            ServersVersion = reports.Values.Select(report => report.SenderVersion).FirstOrDefault(),
             ServerLimits = [.. reports.Values.SelectMany(report => report.Limits ?? [])],
             Reported = [.. reports.Values.SelectMany(report => report.Findings ?? []).Select(finding => finding.ToFinding())],
         };
@@ -53,16 +47,7 @@ internal sealed class ServersReader(Layout layout)
     // For damaged settings. A server that still runs fails only at its next start, so it gets the code KeyFileMissing.
     private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
 
-    // Servers of earlier releases report no obstacle, so it is derived from their message.
-    private static KmsObstacle ObstacleOf(ChildReport? report)
-    {
-        if (report?.Obstacle is null)
-        {
-            return EarlierReleases.KmsObstacleIn(report?.Cause ?? "");
-        }
-
-        return Enum.TryParse<KmsObstacle>(report.Obstacle, out var obstacle) ? obstacle : KmsObstacle.Other;
-    }
+    private static KmsObstacle ObstacleOf(ChildReport? report) => Enum.TryParse<KmsObstacle>(report?.Obstacle, out var obstacle) ? obstacle : KmsObstacle.Other;
 
     // Returns null if the deployment has no endpoint. If its record is lost or damaged, URL and region are empty.
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)

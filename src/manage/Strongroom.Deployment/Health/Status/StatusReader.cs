@@ -274,6 +274,10 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                 Report = report,
             };
         }
+        catch (HsmRefusedException refused)
+        {
+            return CreateHsmStatus(hsm, child, HsmRunState.Failed, refused.Cause);
+        }
         catch (HsmUnreachableException unreachable)
         {
             // Silent means running without answering. The HSM runs if it got the request, or the supervisor says so.

@@ -7,7 +7,7 @@ public static class IdentityQuestion
 
     public static string Of(string signingRequest, string? identityCa) => identityCa is null ? signingRequest : $"{signingRequest}\n{Label} {identityCa}\n";
 
-    /// <summary>Returns the value of the "identity-ca" line; null if it is missing, as in earlier releases.</summary>
+    /// <summary>Returns the value of the "identity-ca" line; null if it is missing.</summary>
     public static string? FindIdentityCa(string question)
     {
         var lines = question.Split('\n').Select(line => line.Split(' '));

@@ -139,13 +139,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
 
             return false;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            throw new RefusalException(
-                $"{hsm} was not removed: the cluster's other HSMs run an older version, which can't make sure that one of them keeps the keys. Restart them first with `strongroom hsm restart`.",
-                inner: refusal
-            );
-        }
     }
 
     // Makes the HSM destroy its keys, and returns its receipt. The receipt is saved, because the HSM can't sign another

@@ -145,7 +145,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         progress.Line(
             epoch > epochBefore
                 ? $"The cluster has begun epoch {epoch} with a new cluster key."
-                : "This run has begun no new epoch. Either an interrupted run has done so, or the other HSMs run an older version: docs/operate/upgrading.md"
+                : "This run has begun no new epoch. An interrupted run may have done so."
         );
     }
 

@@ -37,10 +37,6 @@ internal sealed class HsmHandOver(Layout layout, TimeProvider time)
             await using var control = new ControlClient(layout.ControlSocket(hsm.Id));
             return await control.RestartAsync(InstalledPrograms.Hsm, checkOnly, cancel);
         }
-        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
-        {
-            return "its version can't hand its key over";
-        }
         catch (HsmRefusedException refused) when (refused.Rv is Ckr.ActionProhibited or Ckr.ArgumentsBad)
         {
             throw new RefusalException($"{hsm.Hsm} is not restarted, because it would not start again: {refused.Cause}", inner: refused);

@@ -148,7 +148,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         }
         catch (HsmRefusedException)
         {
-            // The HSM runs an earlier release. Stop asking it, because it would log each refusal.
+            // Stop asking the HSM, because it would log each refusal.
             _proofs = [];
             _isCompared = true;
             return null;

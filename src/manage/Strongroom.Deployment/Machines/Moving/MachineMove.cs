@@ -198,17 +198,12 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         var view = await MemberView.ReadAsync(etcd, List.Known, cancel);
         foreach (var other in Others)
         {
-            if (await MachinePort.FindStateWithRetryAsync(other, cancel) is not { CanServe: true } state || !view.IsVoting(other))
+            if (await MachinePort.FindStateWithRetryAsync(other, cancel) is not { CanServe: true } || !view.IsVoting(other))
             {
                 throw new RefusalException(
                     $"The address can change only while all other machines serve and vote in etcd, and {other.Name} does not.",
                     $"Start it or remove it. If the cluster has only two machines, add a third first.\n{OwnCommand.In(layout, "status")}"
                 );
-            }
-
-            if (Version.Parse(state.Version) < new Version(0, 11, 0))
-            {
-                throw new RefusalException($"This needs version 0.11.0 on {other.Name}.", OwnCommand.In(layout, "upgrade"));
             }
         }
     }

@@ -35,7 +35,6 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     // Builds the question of the approval request from the certificates that must be renewed.
     private async Task<string> ReadQuestionAsync(CancellationToken cancel)
     {
-        await run.RequireUpgradedAsync(cancel);
         var records = run.Records.Read();
         string[] clusterCertificate = withCluster ? [(await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel)).ClusterCertificate] : [];
         return RenewalRequest.BuildQuestion([.. _request.Hsms.Select(CertificateOf), .. clusterCertificate]);

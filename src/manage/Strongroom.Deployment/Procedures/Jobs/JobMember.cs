@@ -15,7 +15,4 @@ internal sealed record JobMember(string Hsm, string Title, bool IsHere, JobPart 
 
     /// <summary>The version of an HSM on another machine. Null if it is not known.</summary>
     public Version? Version { get; init; }
-
-    /// <summary>Whether its machine may not know jobs.</summary>
-    public bool IsTooOld => Version is not null && Version < new Version(0, 11, 0);
 }

@@ -83,11 +83,6 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         var mayAsk = job is not null || name != JobNames.Restart;
         if (job is null)
         {
-            if (name != JobNames.Restart)
-            {
-                await RequireUpgradedAsync(cancel);
-            }
-
             var firstHsm = Records.OwnHsms[0].Hsm;
             var arguments = (await prepare()).ToJsonString();
             job = Records.Open(new Job(name, ResourceName.Generate(), firstHsm, arguments));
@@ -103,18 +98,6 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
 
         await WorkUntilDoneAsync(job, mayAsk, cancel);
         return job;
-    }
-
-    internal async Task RequireUpgradedAsync(CancellationToken cancel)
-    {
-        var members = await Records.ObserveAsync(Records.ListMembers(), cancel);
-        if (Array.FindAll(members, member => member.IsTooOld) is [_, ..] old)
-        {
-            throw new RefusalException(
-                $"Nothing was changed, because this needs version 0.11.0 on {JobProgress.JoinTitles(old)}.",
-                OwnCommand.In(layout, "upgrade")
-            );
-        }
     }
 
     // Does this machine's parts and shows the others' progress, until the job is done or can't continue.

@@ -123,12 +123,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             );
         }
 
-        return next is { IsHere: false, IsTooOld: true, Part.State: PartState.Waiting }
-            ? new(
-                $"The upgrade continues on {next.Title}, because its version {next.Version} can't restart by itself.",
-                $"Install the new packages there, and run as root:\n{OwnCommand.Elsewhere(layout.Root, "upgrade")}"
-            )
-            : null;
+        return null;
     }
 
     private static string DescribeUntilDone(JobProgress state) => JobKind.Find(state.Job.Name) is { UntilDone: not "" } kind ? kind.UntilDone + " " : "";

@@ -78,11 +78,11 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
                 or UnauthorizedAccessException;
 
     // A turn may prompt for secrets only if the operator was warned to have them ready. A job gives that warning by
-    // stopping once with NeedsPerson. For HSMs before 0.11.0, `upgrade --check` and the manual give it instead.
+    // stopping once with NeedsPerson.
     private JobTurn CreateTurn(Job job, JobMember member)
     {
         var commands = person ?? new UnattendedHsmCommands();
-        var wasWarned = member.IsTooOld || member.Part.State == PartState.NeedsPerson;
+        var wasWarned = member.Part.State == PartState.NeedsPerson;
         return new(layout, cluster, records.OwnHsms.Single(hsm => hsm.Hsm == member.Hsm), job, commands, progress)
         {
             IsPersonReady = wasWarned && commands.Source != SecretSource.None,

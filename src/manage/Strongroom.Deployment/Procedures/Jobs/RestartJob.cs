@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
@@ -11,6 +12,8 @@ public static class RestartJob
     public static async Task RunAsync(JobRun run, CancellationToken cancel)
     {
         DevelopmentMode.RequireOff(run.Layout);
+        await new TooOldPrograms(run.Layout).RequireNoneAsync(cancel);
+
         // Back up before a new job. Back up again if a later release continues a job that began as a patch update.
         var open = run.FindOpen(JobNames.Restart);
         if (open is null || DoAllServeOlderVersion(await run.Records.ObserveAsync(run.Records.ListMembers(), cancel)))

@@ -22,12 +22,6 @@ public static class LaunchedProgram
     internal static async Task<OutdatedProcess[]> FindOutdatedAsync(LauncherUnit unit, CancellationToken cancel)
     {
         var answer = await AskAsync(unit, Launcher.OutdatedQuestion, cancel);
-        if (answer is [])
-        {
-            // The launcher of release 0.10.0 answers nothing, which shows that it is outdated itself.
-            return [new OutdatedProcess("launcher", ["strongroom"])];
-        }
-
         try
         {
             return answer is null ? [] : JsonSerializer.Deserialize(answer, ChildJson.Default.OutdatedProcessArray) ?? [];

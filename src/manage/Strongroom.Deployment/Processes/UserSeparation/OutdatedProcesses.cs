@@ -76,7 +76,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 
     private async Task RestartChildrenAsync(SupervisorControl supervisor, CancellationToken cancel)
     {
-        // The launchers of release 0.10.0 don't end by themselves, so only root can restart them.
+        // Root can restart a whole unit. Otherwise its launcher must end by itself.
         var outdatedUnits = (await FindOutdatedInUnitsAsync(cancel)).Select(process => process.Unit!).Distinct();
         foreach (var unit in outdatedUnits.Where(_ => RootCaller.IsWaiting))
         {

@@ -8,7 +8,6 @@ using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Servers.KmipServing;
 
@@ -96,7 +95,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         {
             var parts = await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [];
             var report = Array.Find(parts, part => part.Name == server);
-            if (report is { State: ChildState.Running } && (address is null || address == AddressIn(report)))
+            if (report is { State: ChildState.Running } && (address is null || address == report.Address))
             {
                 return;
             }
@@ -109,7 +108,5 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
                 );
             }
         }
-
-        static string? AddressIn(ChildReport report) => report.Address ?? EarlierReleases.KmipAddressIn(report.Cause);
     }
 }

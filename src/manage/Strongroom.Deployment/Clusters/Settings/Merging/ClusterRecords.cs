@@ -7,7 +7,6 @@ using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Metrics;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Settings.Merging;
@@ -18,7 +17,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     private const int Attempts = 50;
     private const int MaxContent = 60_000;
 
-    // An HSM that hangs holds up each caller for seconds, and an HSM of release 0.1 logs each refusal.
+    // An HSM that hangs holds up each caller for seconds.
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(10);
 
     // When each HSM last failed to report its settings. Any thread writes and reads it.
@@ -29,9 +28,8 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     private sealed record Snapshot(HsmRecord Hsm, ulong Version, DateTimeOffset Changed, RecordSet Records);
 
-    /// <param name="IsTooOld">Whether an HSM runs release 0.1. Then each machine keeps its own settings, as in that release.</param>
     /// <param name="Paused">When a pause began; null if there is none.</param>
-    private sealed record Failure(string Cause, bool IsTooOld = false, long? Paused = null);
+    private sealed record Failure(string Cause, long? Paused = null);
 
     public string Cluster => cluster;
 
@@ -77,7 +75,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     /// <remarks>Those machines would miss a change that is only written locally.</remarks>
     public void RequireAlone()
     {
-        if (_failure is { IsTooOld: false } failure && HasOtherMachines)
+        if (_failure is { } failure && HasOtherMachines)
         {
             throw NotCommitted($"{cluster} has several machines, and this one can't use their common settings: {failure.Cause}. Nothing was changed");
         }
@@ -143,7 +141,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             }
             catch (HsmRefusedException refusal)
             {
-                failure = new(refusal.Cause, IsTooOld: refusal.Rv == Ckr.FunctionNotSupported, Paused: began);
+                failure = new(refusal.Cause, Paused: began);
             }
             catch (HsmUnreachableException)
             {
@@ -169,7 +167,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             var page = await control.ReadSharedRecordsAsync(previous?.Version ?? 0, lastPath);
             if (page.Version == 0)
             {
-                return (null, page.Cause is "" ? new("an HSM of the cluster runs release 0.1", IsTooOld: true) : new(page.Cause));
+                return (null, new(page.Cause));
             }
 
             var hasChangedBetweenPages = writes is not [] && page.Version != version;

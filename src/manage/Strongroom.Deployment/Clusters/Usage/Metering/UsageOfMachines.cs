@@ -19,7 +19,7 @@ public sealed record UsageOfMachines(UsageMonth[] Months, string[] Lacks)
         var silent =
             from answer in answers
             where answer.Months is null
-            select $"The usage of the machine {answer.Name} is missing, because it does not answer, or runs an earlier release. Run `strongroom status`.";
+            select $"The usage of the machine {answer.Name} is missing, because it does not answer. Run `strongroom status`.";
 
         // Only the machines of a cluster whose etcd Strongroom runs have a port at which they can be asked.
         var withoutPort =

@@ -272,18 +272,20 @@ public sealed class ClusterControlTests
     }
 
     [Fact]
-    public async Task Report_comes_from_the_description_only_when_the_HSM_has_no_report_in_this_format()
+    public async Task Hsm_without_a_report_in_this_format_is_named_as_too_new_or_too_old()
     {
         await using var machine = new ScriptedHsms();
         var hsm = machine.Add();
         var clusters = new ClusterControl(machine.Layout);
 
         hsm.On((GetHsmReportRequest _) => new GetHsmReportReply(HsmReport.Format + 1, "later"u8.ToArray()));
-        Assert.Equal((ulong)HsmState.Active, (await clusters.ReportAsync(hsm.Deployed, Cancel)).State);
+        Assert.Contains("a later version", await ReadCauseAsync());
         hsm.Refuse(Function.GetHsmReport, Ckr.FunctionNotSupported, "unknown");
-        Assert.Equal((ulong)HsmState.Active, (await clusters.ReportAsync(hsm.Deployed, Cancel)).State);
+        Assert.Contains("a version before 0.11.0", await ReadCauseAsync());
         hsm.Refuse(Function.GetHsmReport, Ckr.DeviceError, "broken");
-        await Assert.ThrowsAsync<HsmRefusedException>(() => clusters.ReportAsync(hsm.Deployed, Cancel));
+        Assert.Equal("broken", await ReadCauseAsync());
+
+        async Task<string> ReadCauseAsync() => (await Assert.ThrowsAsync<HsmRefusedException>(() => clusters.ReportAsync(hsm.Deployed, Cancel))).Cause;
     }
 
     [Fact]

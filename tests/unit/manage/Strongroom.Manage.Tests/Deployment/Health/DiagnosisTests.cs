@@ -7,6 +7,7 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Metrics;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 
@@ -21,7 +22,7 @@ public sealed class DiagnosisTests
     {
         ["changed address"] = (Of(AllDown(PortState.Unreachable)) with { Host = new() { LostAddress = "192.0.2.1" } }, FindingKind.AddressChanged, false),
         ["after a reboot"] = (Of(AllDown(PortState.Closed) with { SupervisorPid = 0 }), FindingKind.NotRunning, false),
-        ["full disk, calls work"] = (Counting(("disk_full{disk=\"store\"}", 1), ("disk_full{disk=\"state\"}", 1)), FindingKind.DiskFull, true),
+        ["full disk, calls work"] = (Reporting(new() { FullDisks = ["store", "state"] }), FindingKind.DiskFull, true),
         ["full disk, calls fail"] = (
             Of(WithoutKms(Healthy.Hsm)) with
             {
@@ -46,14 +47,14 @@ public sealed class DiagnosisTests
             FindingKind.HsmProbeFailed,
             true
         ),
-        ["full log"] = (Counting(("audit_refusing", 1), ("audit_full", 1)), FindingKind.AuditLogFull, false),
-        ["full log that continues"] = (Counting(("audit_full", 1)), FindingKind.AuditLogSkipping, true),
-        ["filling log"] = (Counting(("audit_used_bytes", 81), ("audit_capacity_bytes", 100)), FindingKind.AuditLogFilling, true),
-        ["old root"] = (Counting(("former_root_opens_store", 1)), FindingKind.OldRootStillOpens, true),
-        ["older trusted key"] = (Counting(("older_trusted_key{key=\"0x0000000000000001\"}", 1)), FindingKind.OlderTrustedKey, true),
-        ["two of two approvers"] = (Counting(("approvers", 2), ("approvals_needed", 2)), FindingKind.FewApprovers, true),
-        ["server of a lost site"] = (Counting(("kms_server_lag_seconds{server=\"x\"}", 9999)), FindingKind.KmsServerWithoutMachine, true),
-        ["lagging server"] = (Counting(("kms_server_lag_seconds{server=\"b\"}", 9999)), FindingKind.KmsServerLagging, true),
+        ["full log"] = (ReportingModule(new() { Audit = new(0, 0, IsSkipping: true, IsRefusing: true) }), FindingKind.AuditLogFull, false),
+        ["full log that continues"] = (ReportingModule(new() { Audit = new(0, 0, IsSkipping: true, IsRefusing: false) }), FindingKind.AuditLogSkipping, true),
+        ["filling log"] = (ReportingModule(new() { Audit = new(81, 100, false, false) }), FindingKind.AuditLogFilling, true),
+        ["old root"] = (Reporting(new() { FormerRootOpensStore = true }), FindingKind.OldRootStillOpens, true),
+        ["older trusted key"] = (ReportingModule(new() { OlderTrustedKeys = ["0x0000000000000001"] }), FindingKind.OlderTrustedKey, true),
+        ["two of two approvers"] = (ReportingModule(new() { Approvals = new(2, 2, null, []) }), FindingKind.FewApprovers, true),
+        ["server of a lost site"] = (ReportingModule(new() { KmsLagSeconds = new() { ["x"] = 9999 } }), FindingKind.KmsServerWithoutMachine, true),
+        ["lagging server"] = (ReportingModule(new() { KmsLagSeconds = new() { ["b"] = 9999 } }), FindingKind.KmsServerLagging, true),
         ["plain root key"] = (Well with { Roots = OfHsm(new RootFacts(KeyCopy: "root.key")) }, FindingKind.SecretLeft, true),
         ["disabled external key"] = (Well with { Trials = OfHsm(new StartTrial("arn", "disabled")) }, FindingKind.ExternalKeyFailing, true),
         ["changed FIPS module"] = (Well with { Trials = OfHsm(new StartTrial(FipsFault: "it does not load")) }, FindingKind.FipsModuleFailing, true),
@@ -141,9 +142,7 @@ public sealed class DiagnosisTests
 
     [Fact]
     public void Healthy_deployment_has_no_finding() =>
-        Assert.Empty(
-            Counting(("approvers", 3), ("approvals_needed", 2), ("audit_used_bytes", 76), ("audit_capacity_bytes", 100)).Diagnose().AtLeast(Severity.Advice)
-        );
+        Assert.Empty(ReportingModule(new() { Approvals = new(2, 3, null, []), Audit = new(76, 100, false, false) }).Diagnose().AtLeast(Severity.Advice));
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -250,11 +249,10 @@ public sealed class DiagnosisTests
 
     private static DatedCertificate Expired(CertificateKind kind) => new(kind, "owner", "file", Now.AddDays(-1));
 
-    private static HealthFacts Counting(params (string Name, ulong Value)[] counters)
-    {
-        var report = Healthy.ReportOf([.. counters.Select(one => new Wire.WireCounter($"strongroom_{one.Name}", one.Value))]);
-        return Of(Healthy.Status with { Hsms = [Healthy.Hsm with { Report = report with { Version = InstalledPrograms.Version } }] });
-    }
+    private static HealthFacts Reporting(HsmReport report) =>
+        Of(Healthy.Status with { Hsms = [Healthy.Hsm with { Report = report with { Version = InstalledPrograms.Version } }] });
+
+    private static HealthFacts ReportingModule(ModuleReport module) => Reporting(new() { Module = module });
 
     private static HealthFacts WithOthers(params HsmProbe[] probes) =>
         Of(

@@ -3,9 +3,7 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Metrics;
-using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 
@@ -24,10 +22,6 @@ internal static class Healthy
             Machines = MachinesStatus.Of([Machine("a") with { IsOwn = true }, Machine("b"), Machine("c")], 1, null),
             HasAskedOthers = true,
         };
-
-    /// <summary>Returns the report of an earlier release's HSM that has these metrics.</summary>
-    public static HsmReport ReportOf(params WireCounter[] counters) =>
-        EarlierReleases.ReportIn(new(Hsm.Hsm, Hsm.Cluster, (ulong)HsmState.Active, "", "shares", "", 1, 1, 1, counters));
 
     public static ObservedMachine Machine(string name, params FindingKind[] faults) =>
         new(

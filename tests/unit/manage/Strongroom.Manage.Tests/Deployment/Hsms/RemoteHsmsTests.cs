@@ -74,9 +74,8 @@ public sealed class RemoteHsmsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Probe_is_missing_for_an_earlier_release_and_otherwise_names_the_failure()
+    public async Task Probe_names_the_failure()
     {
-        Assert.Null(await Others.ProbeAsync(_site.EndPoint, Cancel));
         Assert.True(await Others.AnswersAsync(Place, Cancel));
 
         _site.Hsm.Refuse(Function.Probe, Ckr.FunctionRejected, "the cause");

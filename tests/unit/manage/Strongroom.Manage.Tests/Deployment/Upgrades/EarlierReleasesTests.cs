@@ -1,22 +1,12 @@
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Upgrades;
-using Strongroom.Kms;
 using Strongroom.Manage.Tests.Deployment.Disk;
 
 namespace Strongroom.Manage.Tests.Deployment.Upgrades;
 
 public sealed class EarlierReleasesTests : EmptyDeployment
 {
-    [Theory]
-    [InlineData("this KMS server was withdrawn, or is not enrolled: ask an admin", KmsObstacle.NotEnrolled)]
-    [InlineData("its records are encrypted under a metadata key that is missing", KmsObstacle.KeyMissing)]
-    [InlineData("no HSM answers", KmsObstacle.Other)]
-    public void Obstacle_is_found_in_the_cause(string cause, KmsObstacle obstacle) => Assert.Equal(obstacle, EarlierReleases.KmsObstacleIn(cause));
-
-    [Fact]
-    public void Address_is_the_last_word_of_the_cause() => Assert.Equal("127.0.0.1:5696", EarlierReleases.KmipAddressIn("serves at 127.0.0.1:5696"));
-
     [Fact]
     public void Journal_gives_an_id_only_to_the_acceptance_that_has_none()
     {

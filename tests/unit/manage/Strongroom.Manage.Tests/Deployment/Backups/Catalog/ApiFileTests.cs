@@ -141,18 +141,6 @@ public sealed class ApiFileTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Choice_is_combined_later_when_other_machines_cannot_share_theirs_yet()
-    {
-        _hsm.Refuse(Function.ReadSharedRecords, Ckr.FunctionNotSupported, "an earlier release");
-        _site.AddRemote();
-
-        Retain(30);
-
-        Assert.Equal(30, Saved.RetentionDays);
-        Assert.Null(Saved.Sharing);
-    }
-
-    [Fact]
     public void Owner_is_shared_only_after_another_machine_has_joined()
     {
         _api.Change(record => record.With(Deployed with { IsAdopted = false }));

@@ -19,21 +19,16 @@ public sealed class AdminApprovalsTests : IAsyncDisposable
     [Theory]
     [InlineData(QuorumService.User, 2, "user-management")]
     [InlineData(QuorumService.Cluster, 4, "cluster-management")]
-    public async Task Token_is_as_exact_as_the_release_of_the_HSM_allows(QuorumService service, int count, string name)
+    public async Task Token_names_the_operation_and_its_key(QuorumService service, int count, string name)
     {
         var approvals = new AdminApprovals(_site.Admin, service);
         var change = new ApprovedChange(ApprovedOperation.EnrolKmsServer, "west", Role.Admin) { Key = new byte[32] };
         _site.Hsm.On((GetQuorumSettingsRequest _) => new GetQuorumSettingsReply(2, 3, 4, 0, 0));
         Assert.Equal(count, await approvals.ReadQuorumAsync(Cancel));
 
-        _site.Hsm.On((GenerateQuorumTokenRequest asked) => new GenerateQuorumTokenReply(Bytes($"{(QuorumService)asked.Service}")));
-        Assert.Equal($"{service}", await RequestAsync(approvals, change));
-
         _site.Hsm.On<GenerateOperationTokenRequest, GenerateOperationTokenReply>(asked =>
             new(Bytes($"{(ApprovedOperation)asked.Operation} {asked.Target} {(Role?)asked.Role}"))
         );
-        Assert.Equal("EnrolKmsServer west Admin", await RequestAsync(approvals, change));
-
         _site.Hsm.On<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(asked =>
             new(Bytes($"{(ApprovedOperation)asked.Operation} {asked.Target} {asked.PublicKey.Length}"))
         );

@@ -22,7 +22,6 @@ public sealed class AdminPasswordCheckTests : IAsyncDisposable
     [InlineData(Ckr.FunctionRejected, "needs 2 different admins", true, null)]
     [InlineData(Ckr.FunctionRejected, "needs 2 different admins", false, "needs 2 different admins")]
     [InlineData(Ckr.DeviceError, "it is sealed.", true, "it is sealed")]
-    [InlineData(Ckr.FunctionNotSupported, "unknown", false, "it runs an older release")]
     public async Task Only_a_refusal_of_the_admins_stops_the_procedure(ulong rv, string cause, bool isAcceptance, string? note)
     {
         var hsm = _hsms.Add();

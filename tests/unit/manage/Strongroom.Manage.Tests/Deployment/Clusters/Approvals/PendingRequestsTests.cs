@@ -128,12 +128,9 @@ public sealed class PendingRequestsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Approval_with_passwords_explains_only_the_refusal_of_an_earlier_release()
+    public async Task Approval_with_passwords_passes_on_a_wrong_password()
     {
         var hsm = _hsms.Add();
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Requests.ApproveAsync(Open, [], "", Cancel));
-        Assert.Contains("older release", refusal.Message);
-
         hsm.Refuse(Function.ApproveWithPasswords, Ckr.PinIncorrect, "wrong password");
         await Assert.ThrowsAsync<HsmRefusedException>(() => Requests.ApproveAsync(Open, [], "", Cancel));
     }

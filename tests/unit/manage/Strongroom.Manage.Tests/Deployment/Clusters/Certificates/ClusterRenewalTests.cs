@@ -70,13 +70,10 @@ public sealed class ClusterRenewalTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Client_authority_is_renewed_by_an_hsm_that_serves_and_knows_the_function()
+    public async Task Client_authority_is_renewed_by_an_hsm_that_serves()
     {
         _hsms.Add().Enter(HsmState.Sealed);
         var serving = _hsms.Add();
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Renewal.RenewClientAuthorityAsync("pem", 4, [], Cancel));
-        Assert.Contains($"{serving.Name} runs an older version", refusal.Message);
-
         serving.On<RenewTrustAnchorRequest, RenewTrustAnchorReply>(request => new(request.Replaces + 1));
         Assert.Equal(5UL, await Renewal.RenewClientAuthorityAsync("pem", 4, [], Cancel));
     }

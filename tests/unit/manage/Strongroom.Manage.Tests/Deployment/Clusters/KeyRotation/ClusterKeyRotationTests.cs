@@ -28,7 +28,7 @@ public sealed class ClusterKeyRotationTests : IAsyncDisposable
     public async Task Rotation_waits_for_the_records_the_domain_key_and_the_HSMs(bool endsLogins, string calls, string advice)
     {
         var left = Idle with { RecordsLeft = 5 };
-        Answer(TimeSpan.Zero, Idle, left, left, Idle with { WaitsForTokenEpoch = true }, Idle, Idle, Idle, Idle with { KeptUntil = 86400 });
+        Answer(TimeSpan.Zero, left, left, Idle with { WaitsForTokenEpoch = true }, Idle, Idle, Idle, Idle with { KeptUntil = 86400 });
 
         await Rotation(endsLogins).RunAsync(Cancel);
 
@@ -62,7 +62,7 @@ public sealed class ClusterKeyRotationTests : IAsyncDisposable
     [Fact]
     public async Task Rotation_gives_up_only_after_a_minute_without_progress()
     {
-        var unread = Answer(TimeSpan.FromSeconds(25), [.. "9876555555".Select(digit => Idle with { RecordsLeft = (ulong)(digit - '0') })]);
+        var unread = Answer(TimeSpan.FromSeconds(25), [.. "876555555".Select(digit => Idle with { RecordsLeft = (ulong)(digit - '0') })]);
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => Rotation().RunAsync(Cancel));
 
@@ -85,29 +85,12 @@ public sealed class ClusterKeyRotationTests : IAsyncDisposable
     [InlineData(null, "c has no schedule for rotations")]
     public async Task Schedule_sends_the_days_that_the_admins_approve(int? days, string printed)
     {
-        Answer(TimeSpan.Zero, Idle, Idle with { Next = (ulong)(days ?? 0) * 86400 });
+        Answer(TimeSpan.Zero, Idle with { Next = (ulong)(days ?? 0) * 86400 });
 
         await Rotation().ScheduleAsync(days, Cancel);
 
         Assert.Equal($"approve ScheduleClusterRotation {days ?? 0}; schedule {days ?? 0}", _site.Calls);
         Assert.Equal(printed, _site.Printed);
-    }
-
-    [Fact]
-    public async Task Admins_are_not_asked_when_an_HSM_is_too_old()
-    {
-        await Assert.ThrowsAsync<RefusalException>(() => Rotation().RunAsync(Cancel));
-        await Assert.ThrowsAsync<RefusalException>(() => Rotation().ScheduleAsync(30, Cancel));
-
-        Assert.Equal("", _site.Calls);
-    }
-
-    [Fact]
-    public async Task Other_refusals_do_not_ask_for_an_upgrade()
-    {
-        _site.Hsm.Refuse(Function.GetClusterRotation, Ckr.ArgumentsBad, "refused");
-
-        await Assert.ThrowsAsync<HsmRefusedException>(() => Rotation().ReadAsync(Cancel));
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();

@@ -120,12 +120,11 @@ public sealed class ClusterRecordsTests : IAsyncDisposable
     [Theory]
     [InlineData("it is sealed", true, true)]
     [InlineData("it is sealed", false, false)]
-    [InlineData("", true, false)]
-    [InlineData(null, true, false)]
-    public void Machine_keeps_its_own_settings_only_alone_or_with_the_first_release(string? cause, bool hasOthers, bool isRefused)
+    [InlineData(null, true, true)]
+    public void Machine_keeps_its_own_settings_only_alone(string? cause, bool hasOthers, bool isRefused)
     {
         var hsm = _hsms.Add();
-        hsm.Refuse(Function.ReadSharedRecords, Ckr.FunctionNotSupported, "unknown");
+        hsm.Refuse(Function.ReadSharedRecords, Ckr.DeviceError, "broken");
         if (cause is not null)
         {
             hsm.On<ReadSharedRecordsRequest, ReadSharedRecordsReply>(_ => new(cause, 0, 0, [], false));

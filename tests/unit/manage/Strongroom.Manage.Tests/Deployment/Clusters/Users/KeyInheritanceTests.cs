@@ -18,12 +18,10 @@ public sealed class KeyInheritanceTests
     }
 
     [Fact]
-    public async Task Check_is_skipped_only_for_an_HSM_that_is_too_old()
+    public async Task Check_passes_on_the_refusal_of_an_unknown_user()
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var site = new ScriptedServingHsm();
-        Assert.Null(await KeyInheritance.FindConflictAsync(site.Admin, "bob", "carl", cancel));
-
         site.Hsm.Refuse(Function.DescribeUser, Ckr.ArgumentsBad, "no such user");
 
         await Assert.ThrowsAsync<HsmRefusedException>(() => KeyInheritance.FindConflictAsync(site.Admin, "bob", "carl", cancel));

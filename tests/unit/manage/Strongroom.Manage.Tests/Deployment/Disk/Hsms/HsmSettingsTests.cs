@@ -59,22 +59,6 @@ public sealed class HsmSettingsTests : EmptyDeployment
         Assert.Null(HsmSettings.ReadAddress(Layout, First.Id));
     }
 
-    [Fact]
-    public void Room_for_the_log_includes_what_the_log_already_takes()
-    {
-        var mebibytes = (new DriveInfo(Layout.Root).AvailableFreeSpace >> 20) + (100 << 10);
-        Put(Layout.HsmSettings(First.Id), $$"""{"audit":{"capacityMiB":{{mebibytes}} } }""");
-        Assert.False(HsmSettings.HasRoomForLog(Layout, First.Id));
-
-        // The file is sparse, and takes no room.
-        using (var segment = File.OpenWrite(Put($"hsms/{HsmA}/audit/segment")))
-        {
-            segment.SetLength(200L << 30);
-        }
-
-        Assert.True(HsmSettings.HasRoomForLog(Layout, First.Id));
-    }
-
     [Theory]
     [InlineData("{")]
     [InlineData("1")]
@@ -113,13 +97,5 @@ public sealed class HsmSettingsTests : EmptyDeployment
 
         Assert.Equal("""{"address":"0::0001","store":"new"}""", Text(file));
         Assert.Equal("::1", HsmSettings.ReadAddress(Layout, First.Id));
-    }
-
-    [Fact]
-    public void Small_log_has_room_before_its_folder_exists()
-    {
-        Put(Layout.HsmSettings(First.Id), """{"audit":{"capacityMiB":1}}""");
-
-        Assert.True(HsmSettings.HasRoomForLog(Layout, First.Id));
     }
 }

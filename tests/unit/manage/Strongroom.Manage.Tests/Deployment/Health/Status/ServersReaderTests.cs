@@ -69,20 +69,6 @@ public sealed class ServersReaderTests : IDisposable
         Assert.Equal(shown is null, status.ServersServe);
     }
 
-    [Fact]
-    public void Report_of_the_supervisor_counts_when_it_runs_the_servers_itself()
-    {
-        CreateKms();
-        ChildReport[] children = [OfKms, OfKms with { Name = Healthy.Hsm.Hsm }];
-        var before = new DeploymentStatus(_layout.Root, 1, []) { Processes = children.ToDictionary(child => child.Name) };
-
-        var status = new ServersReader(_layout).AddServerStates(before, null);
-
-        Assert.Equal((true, false), (status.Kms!.IsServing, status.AreServersSilent));
-        Assert.Equal(InstalledPrograms.UnreportedVersion, status.ServersVersion);
-        Assert.Empty(status.Servers);
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -180,7 +166,7 @@ public sealed class ServersReaderTests : IDisposable
         var status = Read([endpoint, kms]);
 
         Assert.Equal("no port", status.Endpoint?.Cause);
-        Assert.Equal(KmsObstacle.NotEnrolled, status.Kms!.Obstacle);
+        Assert.Equal((Withdrawn, KmsObstacle.Other), (status.Kms!.Text, status.Kms.Obstacle));
     }
 
     [Theory]
@@ -225,18 +211,6 @@ public sealed class ServersReaderTests : IDisposable
         var status = Read([endpointRuns ? OfEndpoint : OfKms]);
 
         Assert.Equal((endpointRuns, !endpointRuns), (status.Endpoint!.Code is not null, status.Kms!.Code is not null));
-    }
-
-    [Fact]
-    public void Endpoint_serves_when_the_supervisor_runs_it_itself()
-    {
-        CreateEndpoint();
-        var children = new Dictionary<string, ChildReport> { [OfEndpoint.Name] = OfEndpoint };
-
-        var status = new ServersReader(_layout).AddServerStates(new(_layout.Root, 1, []) { Processes = children }, null);
-
-        Assert.True(status.Endpoint!.IsServing);
-        Assert.Equal("", Read([]).Endpoint!.Cause);
     }
 
     private static ChildState StateOf(bool runs) => runs ? ChildState.Running : ChildState.Waiting;

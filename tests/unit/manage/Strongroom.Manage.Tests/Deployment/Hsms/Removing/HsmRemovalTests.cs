@@ -89,7 +89,6 @@ public sealed class HsmRemovalTests : IAsyncDisposable
 
     [Theory]
     [InlineData(HsmState.Sealed, Ckr.DeviceError, "no other HSM of")]
-    [InlineData(HsmState.Active, Ckr.FunctionNotSupported, "run an older version")]
     [InlineData(HsmState.Active, Ckr.ActionProhibited, "the cause")]
     public async Task Hsm_keeps_its_keys_when_no_other_releases_it(HsmState other, ulong rv, string cause)
     {

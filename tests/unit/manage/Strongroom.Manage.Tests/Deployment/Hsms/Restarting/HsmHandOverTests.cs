@@ -16,7 +16,6 @@ public sealed class HsmHandOverTests : IAsyncDisposable
     private HsmHandOver HandOver => new(_hsms.Layout, new HurriedTime());
 
     [Theory]
-    [InlineData(Ckr.FunctionNotSupported, "its version can't hand its key over")]
     [InlineData(Ckr.DeviceError, "the cause")]
     public async Task Refusal_is_an_obstacle(ulong rv, string obstacle)
     {

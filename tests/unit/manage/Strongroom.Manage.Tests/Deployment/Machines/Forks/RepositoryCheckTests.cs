@@ -146,7 +146,7 @@ public sealed class RepositoryCheckTests(TestHsm hsm) : IDisposable
     }
 
     [Fact]
-    public async Task Hsm_of_an_earlier_release_is_asked_only_once()
+    public async Task Hsm_that_refuses_is_asked_only_once()
     {
         await using var control = StartHsm();
         _machine.Site.Put(BackupSite.Entry('a') with { Position = new(1, 9) { Proof = "AAAA" } });

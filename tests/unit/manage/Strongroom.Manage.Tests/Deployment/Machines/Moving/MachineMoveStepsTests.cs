@@ -76,7 +76,7 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
     }
 
     [Fact]
-    public async Task Move_goes_on_only_while_all_others_serve_vote_and_know_moves()
+    public async Task Move_goes_on_only_while_all_others_serve_and_vote()
     {
         await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
         var move = (await BeginAsync(cluster.Folder)).Whole;
@@ -87,8 +87,6 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
 
         cluster.Report("b", ScriptedCluster.Serving with { Apis = MachineState.Failing, IsOnlySlow = true });
         await move.RunStepAsync("check-again");
-        cluster.Report("b", ScriptedCluster.Serving with { Version = "0.10.9" });
-        Assert.Equal("This needs version 0.11.0 on b.", await move.ReadRefusalAsync("check-others"));
         cluster.Report("b", ScriptedCluster.Serving with { Apis = MachineState.Failing });
         Assert.EndsWith("and b does not.", await move.ReadRefusalAsync("check-again"));
         cluster.Report("b", ScriptedCluster.Serving);

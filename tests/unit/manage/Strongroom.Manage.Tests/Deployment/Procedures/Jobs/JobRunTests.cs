@@ -183,19 +183,6 @@ public sealed class JobRunTests : IAsyncDisposable
         Assert.Equal(job, Run.Records.Open(job with { Id = "other" }));
     }
 
-    [Fact]
-    public async Task Job_is_not_opened_while_an_hsm_knows_no_jobs()
-    {
-        var (current, old) = (AddHsm(), AddHsm());
-        current.Report = current.Report with { Version = "0.11.0" };
-        old.Report = old.Report with { Version = "0.10.9" };
-
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Run.RunAsync(JobNames.Shares, Shares.ParseArguments(), Cancel));
-
-        Assert.EndsWith($"needs version 0.11.0 on {old.Name}.", refusal.Message);
-        Assert.Empty(JobRecords.ListOpenIn(_hsms.Stored));
-    }
-
     [Theory]
     [InlineData(4, "")]
     [InlineData(5, "It was interrupted 5 times. `strongroom logs` on that machine may say why.")]

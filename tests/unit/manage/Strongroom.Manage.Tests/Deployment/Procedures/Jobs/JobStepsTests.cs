@@ -219,7 +219,7 @@ public sealed class JobStepsTests : IAsyncDisposable
     [InlineData(false, false, true)]
     public async Task Hsm_restarts_after_the_servers_and_only_if_it_is_outdated_or_all_must_restart(bool isCurrent, bool restartsAll, bool restarts)
     {
-        _hsm.Report = isCurrent ? _hsm.Report : _hsm.Report with { Version = "0.9.0" };
+        _hsm.Report = isCurrent ? _hsm.Report : _hsm.Report with { Version = "0.11.0" };
         var restart = new MachineRestart(_hsms.Layout, new RecordedHsmCommands(), _hsms.Folder) { RestartsAll = restartsAll };
         const string Others = "restart the supervisor, the servers and etcd";
 
@@ -249,19 +249,18 @@ public sealed class JobStepsTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(true, true, "0.11.0", true)]
-    [InlineData(true, false, "0.11.0", false)]
-    [InlineData(true, false, "0.10.0", true)]
-    [InlineData(false, false, "0.10.0", false)]
-    public async Task Upgrade_seals_an_hsm_only_when_a_person_was_warned(bool hasPerson, bool hasStopped, string version, bool maySeal)
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task Upgrade_seals_an_hsm_only_when_a_person_was_warned(bool hasPerson, bool hasStopped, bool maySeal)
     {
-        _hsm.Report = _hsm.Report with { Version = "0.9.0", RootOfTrust = "passphrase" };
+        _hsm.Report = _hsm.Report with { Version = "0.11.0", RootOfTrust = "passphrase" };
         _hsm.On<RestartRequest, RestartReply>(_ => new("no memory"));
         var records = Run.Records;
         var job = records.Open(new(JobNames.Restart, "id", _hsm.Name, "{}"));
         var before = hasStopped ? PartState.NeedsPerson : PartState.Waiting;
         Assert.True(records.TryWrite(job, new(job.Name, _hsm.Name, job.Id) { State = before }));
-        var member = records.ProgressOf(job, _hsms.Stored).Members[0] with { Version = Version.Parse(version) };
+        var member = records.ProgressOf(job, _hsms.Stored).Members[0];
         var check = new ChosenSteps($"check that {_hsm.Name} can restart");
         var worker = new JobWorker(_hsms.Layout, _hsms.Cluster, records, hasPerson ? new Holders() : null, check);
 
@@ -275,14 +274,14 @@ public sealed class JobStepsTests : IAsyncDisposable
     public async Task Members_are_the_hsms_that_have_joined_with_their_own_states_and_versions()
     {
         var other = _hsms.Add();
-        other.Report = other.Report with { State = (ulong)HsmState.Failed, Version = "0.9.0" };
+        other.Report = other.Report with { State = (ulong)HsmState.Failed, Version = "0.11.0" };
         _hsm.Report = _hsm.Report with { Version = "0.12.0" };
         _hsms.Folder.AddHsm();
 
         var members = await Run.Records.ObserveAsync(Run.Records.ListMembers(), Cancel);
 
         var seen = members.Select(member => $"{member.Serves} {member.Version}");
-        Assert.Equal("True 0.12.0, False 0.9.0", string.Join(", ", seen));
+        Assert.Equal("True 0.12.0, False 0.11.0", string.Join(", ", seen));
     }
 
     [Fact]
@@ -365,28 +364,6 @@ public sealed class JobStepsTests : IAsyncDisposable
         await Assert.ThrowsAnyAsync<Exception>(() => new CertificateJob(Run, withCluster: false).RunAsync(Cancel));
 
         Assert.Equal(RenewalRequest.BuildQuestion([own.Pem, remote.Pem]), question);
-    }
-
-    [Fact]
-    public async Task Certificates_are_not_issued_while_an_hsm_knows_no_jobs()
-    {
-        _hsm.Report = _hsm.Report with { Version = "0.10.0" };
-        var job = new CertificateJob(Run, withCluster: false);
-
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => job.AnswerAsync(null!, null!, [], Cancel));
-
-        Assert.EndsWith($"needs version 0.11.0 on {_hsm.Name}.", refusal.Message);
-    }
-
-    [Fact]
-    public async Task Upgrade_is_opened_although_an_hsm_knows_no_jobs()
-    {
-        _hsm.Report = _hsm.Report with { Version = "0.10.0" };
-        var run = new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), new ChosenSteps());
-
-        await run.RunAsync(JobNames.Restart, new JsonObject(), Cancel);
-
-        Assert.True(run.IsDone(JobNames.Restart, new JsonObject()));
     }
 
     [Fact]

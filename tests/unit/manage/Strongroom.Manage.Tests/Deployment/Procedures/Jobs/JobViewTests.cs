@@ -73,16 +73,15 @@ public sealed class JobViewTests
     }
 
     [Theory]
-    [InlineData("NeedsPerson", true, true, "0.11.0", null)]
-    [InlineData("NeedsPerson", true, false, "0.11.0", "The job upgrade needs a person on b")]
-    [InlineData("NeedsPerson", false, true, "0.11.0", "The job upgrade needs a person on b")]
-    [InlineData("Waiting", false, true, "0.10.9", "The upgrade continues on b, because its version 0.10.9 can't")]
-    [InlineData("Waiting", false, true, "0.11.0", null)]
-    [InlineData("Waiting", true, false, "0.10.9", null)]
-    [InlineData("Working", false, true, "0.10.9", null)]
-    public void Command_ends_when_only_a_person_elsewhere_can_go_on(string state, bool isHere, bool mayAsk, string version, string? cause)
+    [InlineData("NeedsPerson", true, true, null)]
+    [InlineData("NeedsPerson", true, false, "The job upgrade needs a person on b")]
+    [InlineData("NeedsPerson", false, true, "The job upgrade needs a person on b")]
+    [InlineData("Waiting", false, true, null)]
+    [InlineData("Waiting", true, false, null)]
+    [InlineData("Working", false, true, null)]
+    public void Command_ends_when_only_a_person_elsewhere_can_go_on(string state, bool isHere, bool mayAsk, string? cause)
     {
-        var member = MemberOf("b", Enum.Parse<PartState>(state)) with { IsHere = isHere, Version = Version.Parse(version) };
+        var member = MemberOf("b", Enum.Parse<PartState>(state)) with { IsHere = isHere };
         var view = new JobView(Folder, ProgressReport.Ignored);
 
         var stop = Record.Exception(() => view.RequireProgress(JobOf(JobNames.Restart, member), mayAsk, isPatienceOver: true));

@@ -49,13 +49,13 @@ public sealed class RestartJobTests
     {
         await using var site = new ScriptedHsms();
         var (first, older) = (site.Add(), site.Add());
-        older.Report = older.Report with { Version = "0.9.0" };
+        older.Report = older.Report with { Version = "0.11.0" };
         var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), new ChosenSteps());
         run.Records.Open(new(JobNames.Restart, "id", first.Name, "{}"));
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => RestartJob.RunAsync(run, TestContext.Current.CancellationToken));
 
-        Assert.StartsWith($"{older.Name} still runs 0.9.0,", refusal.Message);
+        Assert.StartsWith($"{older.Name} still runs 0.11.0,", refusal.Message);
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class RestartJobTests
         var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), progress);
         if (isOpen)
         {
-            hsm.Report = hsm.Report with { Version = "0.10.0" };
+            hsm.Report = hsm.Report with { Version = "0.11.0" };
             run.Records.Open(new(JobNames.Restart, "id", hsm.Name, "{}"));
         }
 
@@ -85,11 +85,11 @@ public sealed class RestartJobTests
     [Fact]
     public void Version_is_new_only_while_all_machines_serve_with_an_earlier_one()
     {
-        var earlier = MembersWith("0.1.0", "0.9.0");
+        var earlier = MembersWith("0.11.0", "0.11.0");
 
         Assert.True(RestartJob.DoAllServeOlderVersion(earlier));
         Assert.False(RestartJob.DoAllServeOlderVersion([earlier[0], earlier[1] with { Serves = false }]));
-        Assert.False(RestartJob.DoAllServeOlderVersion(MembersWith("0.1.0", InstalledPrograms.Version)));
+        Assert.False(RestartJob.DoAllServeOlderVersion(MembersWith("0.11.0", InstalledPrograms.Version)));
     }
 
     private static JobMember[] MembersWith(string a, string b) => [MemberWith("a", a), MemberWith("b", b)];

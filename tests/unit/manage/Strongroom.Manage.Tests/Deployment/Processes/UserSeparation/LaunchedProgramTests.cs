@@ -58,7 +58,6 @@ public sealed class LaunchedProgramTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "launcher")]
     [InlineData("[]", "")]
     [InlineData("damaged", "")]
     [InlineData("""[{"name":"etcd","files":["etcd"]}]""", "etcd")]

@@ -348,7 +348,7 @@ public sealed class KmipSetupTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Serve_needs_a_running_KMIP_server_and_reads_the_address_that_an_earlier_release_reports()
+    public async Task Serve_needs_a_running_KMIP_server()
     {
         await File.WriteAllTextAsync(_machine.Files.RsaCertificate, "", Cancel);
         var setup = new KmipSetup(_machine.Layout, new HurriedTime());
@@ -359,7 +359,7 @@ public sealed class KmipSetupTests : IAsyncLifetime
         await RefusesAsync("the servers do not report it", () => setup.ServeAsync(_kms, 15696, "alias/a", Cancel));
         _machine.Servers = [.. others, kmip with { State = ChildState.Waiting, Cause = "it starts" }];
         await RefusesAsync("not ready: it starts.", () => setup.ServeAsync(_kms, 15696, "alias/a", Cancel));
-        _machine.Servers = [.. others, kmip with { Address = null, Cause = $"serves at {kmip.Address}" }];
+        _machine.Servers = [.. others, kmip];
 
         Assert.Equal(15696, (await setup.ServeAsync(_kms, 15696, "alias/a", Cancel)).Listens.Port);
     }
