@@ -27,9 +27,8 @@ public sealed record CreatedCluster(Module Module, string Code)
         var admin = new UserRecord(Accounts.GenerateUserId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Generate());
         ClusterSettings first = ChooseFirstSettings(mode, options);
         Change[] settings = first == ClusterSettings.Default ? [] : [Change.Put(ClusterSettings.Path, first.Write())];
-        Change[] form = first.NeedsNewestForm ? [Change.Put(FormRecord.Path, new FormRecord(FormRecord.OnDemand).Write())] : [];
         Change creation = Change.Put(CreationRecord.Path, new CreationRecord(mode, options.Clock.GetUtcNow()).Write());
-        return ([creation, Change.Put(admin.Path, admin.Write()), .. settings, .. form], code);
+        return ([creation, Change.Put(admin.Path, admin.Write()), .. settings, FormRecord.Put(FormRecord.Baseline)], code);
     }
 
     // Every command and API that creates a cluster gets here, and a restore does not. A development cluster behaves as CloudHSM does.

@@ -6,6 +6,7 @@ using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Migrations;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.SharedRecords;
 using Strongroom.Hsm.Time;
@@ -61,13 +62,15 @@ public sealed partial class Module
     /// <param name="openStore">Opens the cluster's store. The caller must dispose the store after the module.</param>
     /// <param name="keys">The cluster's keys. The caller still owns them.</param>
     /// <param name="begin">Called before the first write. If it returns an epoch, that epoch is begun.</param>
-    /// <exception cref="StoreException">The store is damaged or was rolled back.</exception>
+    /// <exception cref="StoreException">The store is damaged, was rolled back, or can't be migrated now.</exception>
     public static async Task<Module> OpenAsync(ModuleOptions options, OpenStore openStore, ClusterKeys keys, CancellationToken cancel, BeginEpoch? begin = null)
     {
         var live = new LiveKeys(options.LiveKeys);
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { OnEpochKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
+        var migrations = new StoreMigrations(options, state, store.Committer, keys);
+        await migrations.RequireNoOldHsmAsync(cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is { } epoch)
         {
             // Admins have accepted a store that may be an older copy. So discard what may be outdated: the KMS
@@ -79,6 +82,7 @@ public sealed partial class Module
             await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel);
         }
 
+        await migrations.RunAsync(cancel); // The first commit to an accepted store must be the one that begins the epoch.
         return await ServeAsync(options, store, keys, state, live);
     }
 

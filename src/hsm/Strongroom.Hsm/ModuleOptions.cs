@@ -46,6 +46,9 @@ public sealed record ModuleOptions(string Cluster, string Hsm)
     /// <summary>Generates the key of an epoch, and encrypts it for these members. If it is committed, <see cref="TakeEpochKey"/> receives it.</summary>
     public Func<ulong, IReadOnlyList<Member>, EpochKey> DrawEpochKey { get; init; } = (_, _) => throw new NotSupportedException("This module has no identity.");
 
+    /// <summary>Asks a member, which presents the given certificate, whether it runs a version before 0.11.0. False if it does not answer.</summary>
+    public Func<Member, ClusterCertificate, CancellationToken, Task<bool>> RunsOldProgram { get; init; } = (_, _, _) => Task.FromResult(false);
+
     /// <summary>Stores the cluster keys from an epoch on durably, and no earlier ones. Returns false if the disk is full.</summary>
     public Func<ulong, bool> KeepClusterKeys { get; init; } = _ => true;
 

@@ -33,6 +33,7 @@ public sealed partial class FolderOrderTests
             "Operations",
             "Mtls",
             "KmsKeys",
+            "Migrations",
             "KeyPartners",
             "ClusterKeyRotation",
             "Lookup",

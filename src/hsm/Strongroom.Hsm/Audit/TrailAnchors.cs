@@ -79,11 +79,6 @@ public sealed class TrailAnchors
         Anchor? last = _state.ModuleRecords.GetValueOrDefault(path) is { } record ? Read(record) : null;
         ulong sequence = (last?.Sequence ?? 0) + 1;
         var next = new Anchor(log, machine, _hsm, sequence, _clock.Wall, Previous: last?.Chain ?? default, mark);
-        if (_state.Membership.WrittenForm < ModuleRecord.Form)
-        {
-            return Proposal.Refuse<Outcome<Anchor>>(Refusals.ProgramTooOld);
-        }
-
         if (last is not null && last.Mark == mark)
         {
             return Proposal.Refuse<Outcome<Anchor>>(last); // A repeated mark succeeds without a write.

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
@@ -15,8 +14,6 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 {
     /// <summary>Maximum number of users of a cluster, of all roles together.</summary>
     public const int MaxUsers = 1024;
-
-    private static readonly Cause NoOverlap = new(Rv.FunctionNotSupported, "an HSM of the cluster can't keep a former password. Upgrade all HSMs");
 
     private readonly UserTable _users = state.Users;
     private readonly TokenObjects _objects = state.Objects;
@@ -108,16 +105,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         keeps?.AcceptNextGeneration(generation);
         return await committer.TryAsync(mandate, view => ProposeChange(user, current => RefuseReplacement(view, current), Replace), cancel);
 
-        Cause? RefuseReplacement(ISealedView view, UserRecord current)
-        {
-            if (withdrawn.HasFlag(KeyServices.Approvals) && !Approvers.AreEnoughWithout(current, state, view))
-            {
-                return Refusals.ApproverNeeded;
-            }
-
-            bool hasOldHsm = state.Membership.WrittenForm < ModuleRecord.Form; // It can't read a former password.
-            return overlap > TimeSpan.Zero && hasOldHsm ? NoOverlap : null;
-        }
+        Cause? RefuseReplacement(ISealedView view, UserRecord current) =>
+            withdrawn.HasFlag(KeyServices.Approvals) && !Approvers.AreEnoughWithout(current, state, view) ? Refusals.ApproverNeeded : null;
 
         Proposal<Outcome<UserRecord>> Replace(UserRecord current)
         {
@@ -270,15 +259,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refuse(refusal);
         }
 
-        if (user.Role != Role.Auditor)
-        {
-            return WriteWithKey(view, user);
-        }
-
-        // Auditors need a newer record format, which every HSM must be able to read.
-        return FormRecord.RequireOnDemandForm(state.Membership, view) is { } form
-            ? Proposal.Write<Outcome<UserRecord>>(user, [.. Write(user).Changes, .. form])
-            : Refuse(Refusals.ProgramTooOld);
+        return user.Role == Role.Auditor ? Write(user) : WriteWithKey(view, user);
     }
 
     /// <summary>Writes a user, unless two users would share an approval key. Use it for each key change.</summary>

@@ -311,7 +311,7 @@ internal sealed partial class LoginService(
         return proven.WithoutValue();
     }
 
-    // Like ConfirmAsync, for programs of earlier releases, which do not say which operation they confirm.
+    // Like ConfirmAsync, for a Login that does not say which operation it confirms. The .NET client of 0.11.0 offers that.
     private async ValueTask<Outcome<Ticket>> ConfirmAnyUseAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ulong request, CancellationToken cancel)
     {
         Outcome<Login> proven = await RecheckPasswordAsync(caller, pin, request, cancel);

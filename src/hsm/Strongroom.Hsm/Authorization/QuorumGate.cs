@@ -42,10 +42,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return passed.Cause;
         }
 
-        // Release 0.9.0 opens requests that name no key; approvers see "ANY key". Accept them until all HSMs are newer.
-        bool takesAnyKey = !state.Membership.CanAllRead(FormRecord.OnDemand);
-        Mandate? requested = requests.Permit(OperationTextOf(login!, named), service)
-            ?? (takesAnyKey ? requests.Permit(OperationTextOf(login!, named with { Key = null }), service) : null);
+        Mandate? requested = requests.Permit(OperationTextOf(login!, named), service);
         return requested is null ? passed.Cause : BindToLogin(login!, requested);
     }
 

@@ -2,10 +2,7 @@ using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Cluster;
 
-/// <summary>
-/// Stores the setting trusted-gcm-unwrap as two bytes: the format 1, and 1 for on. Earlier releases stop at an unknown name in the settings'
-/// record, but ignore and keep this record. So admins can turn the setting on during an upgrade.
-/// </summary>
+/// <summary>Stores the setting trusted-gcm-unwrap as two bytes: the format 1, and 1 for on. 0.11.0 reads the setting only from this record.</summary>
 internal static class GcmUnwrapRecord
 {
     public const string Path = ModuleRecord.Prefix + "trusted-gcm-unwrap";

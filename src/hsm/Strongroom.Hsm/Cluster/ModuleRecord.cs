@@ -7,7 +7,4 @@ namespace Strongroom.Hsm.Cluster;
 internal sealed record ModuleRecord(string Path, ReadOnlyMemory<byte> Content)
 {
     public const string Prefix = "module/";
-
-    /// <summary>The cluster's record format from which these records can be written.</summary>
-    public const int Form = 9;
 }

@@ -11,9 +11,6 @@ public sealed record SharedRecord(string Name, ReadOnlyMemory<byte> Content)
 {
     internal const string Prefix = "shared/";
 
-    /// <summary>The cluster's record format from which these records can be written.</summary>
-    internal const int Form = 8;
-
     private const int Format = 1;
 
     internal byte[] Write() => RecordCbor.Write(2, Format, writer => writer.WriteByteString(Content.Span));

@@ -23,9 +23,6 @@ internal sealed class NewKeys(
 
     private readonly MembershipView _membership = state.Membership;
 
-    /// <summary>Whether every HSM's program can work without the first cluster key.</summary>
-    public bool IsSupported => _membership.WrittenForm >= RotationRecord.Form;
-
     public bool IsScheduledNow =>
         _membership.Rotation is { Days: > 0 } rotation
         && rotation.Epoch == keys.CurrentEpoch

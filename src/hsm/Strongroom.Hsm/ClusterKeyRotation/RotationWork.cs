@@ -51,11 +51,6 @@ internal sealed class RotationWork(
         using var releasedOnExit = new EnteredSemaphore(_working);
         try
         {
-            if (!newKeys.IsSupported)
-            {
-                return;
-            }
-
             await BeginScheduledAsync(cancel);
             await ConfirmNewestKeyAsync(cancel);
 

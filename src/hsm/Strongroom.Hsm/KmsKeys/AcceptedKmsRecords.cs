@@ -32,11 +32,8 @@ internal static class AcceptedKmsRecords
 
         byte[]? Postpone(string key) =>
             kms.Deletions.GetValueOrDefault(key) is { IsCancelled: false } deletion && deletion.At > storeTime && deletion.At < postponedTo
-                ? Write(deletion with { At = postponedTo })
+                ? KmsRecords.Write(deletion with { At = postponedTo })
                 : null;
-
-        byte[] Write(ScheduledDeletion deletion) =>
-            state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(deletion) : KmsRecords.WriteUnordered(deletion);
 
         async Task RewriteAsync(string path, Func<byte[]?> newContent) =>
             await committer.CommitAsync(

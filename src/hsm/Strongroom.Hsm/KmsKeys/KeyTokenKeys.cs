@@ -48,11 +48,9 @@ internal sealed class KeyTokenKeys : IDisposable
     /// <summary>The newest epoch whose key this HSM has; 0 if there is none.</summary>
     public ulong Newest => _opened.Keys.CurrentEpoch;
 
-    public IReadOnlyCollection<ulong> EpochsInFile => _opened.Kept;
+    public IEnumerable<ulong> EpochsInFile => _opened.Checks.Keys;
 
     public bool Has(ulong epoch) => _opened.Keys.Has(epoch);
-
-    public bool IsInFile(ulong epoch) => _opened.Kept.Contains(epoch);
 
     /// <summary>Whether this HSM has the key that the cluster uses for this epoch.</summary>
     public bool Has(ulong epoch, ReadOnlyMemory<byte> check) =>
@@ -70,18 +68,6 @@ internal sealed class KeyTokenKeys : IDisposable
 
     /// <summary>Derives the key that encrypts the KMS's records in an epoch after the first. The caller must dispose it.</summary>
     public SecretBuffer DeriveMetadataKey(ulong epoch) => _opened.Keys.Derive("kms metadata", epoch);
-
-    /// <summary>Adds a domain key that was read from the store, without writing it to this HSM's key file.</summary>
-    public void AddInMemory(ulong epoch, ReadOnlySpan<byte> key)
-    {
-        lock (_changing)
-        {
-            if (!Has(epoch))
-            {
-                _opened.Add(epoch, key);
-            }
-        }
-    }
 
     /// <summary>Stores a key, and replaces another key of the same epoch.</summary>
     public void SaveToFile(ulong epoch, ReadOnlySpan<byte> key)
@@ -192,12 +178,9 @@ internal sealed class KeyTokenKeys : IDisposable
 
         public ImmutableDictionary<ulong, byte[]> Checks { get; private set; } = ImmutableDictionary<ulong, byte[]>.Empty;
 
-        public ImmutableHashSet<ulong> Kept { get; private set; } = [];
-
         public void Add(ReadOnlySpan<byte> fileContent)
         {
             List<ulong> numbers = ReadEpochNumbers(fileContent);
-            Kept = [.. numbers];
             for (int i = 0; i < numbers.Count; i++)
             {
                 int keyOffset = 1 + (i * EntrySize) + NumberSize; // 1: the format byte
@@ -205,7 +188,7 @@ internal sealed class KeyTokenKeys : IDisposable
             }
         }
 
-        public void Add(ulong epoch, ReadOnlySpan<byte> key)
+        private void Add(ulong epoch, ReadOnlySpan<byte> key)
         {
             Keys.Add(epoch, SecretBuffer.CopyOf(key));
             Checks = Checks.SetItem(epoch, CheckValueOf(key));

@@ -22,26 +22,29 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     /// <summary>The domain keys.</summary>
     public KeyTokenKeys Epochs { get; } = new(cluster.Cluster, file);
 
-    /// <summary>Generates the first secrets of a cluster that has none yet.</summary>
-    /// <param name="withEpoch">Whether to store the first domain key too. HSMs of older releases need it.</param>
-    public IEnumerable<Change> Generate(bool withEpoch)
+    /// <summary>Generates the secret that never changes, if the cluster has none yet.</summary>
+    public IEnumerable<Change> Generate()
     {
         if (view.Secrets.ContainsKey(0)) // number 0 is the secret that never changes
         {
             return [];
         }
 
-        return withEpoch ? [Generate(0), Generate(1)] : [Generate(0)]; // number 1 is the first domain key
+        string path = KmsRecords.PathOfSecret(0);
+        using SecretBuffer secret = SecretBuffer.Random(Length);
+        return [Change.Put(path, KmsRecords.Write(new KmsSecret(Epoch: 0, _sealer.Seal(path, version: 0, secret.Span))))];
     }
 
-    /// <summary>Decrypts the stored KMS secrets that are not in memory yet. Fast if there are none.</summary>
+    /// <summary>Decrypts the secret that never changes. Fast if it is already in memory.</summary>
     /// <returns>False if the cluster has no secrets, because no KMS server was ever enrolled.</returns>
     public bool TryLoad()
     {
-        ulong newest = view.NewestInStore; // 0 if the store has no domain key
-        if (_lasting is null || (newest > 0 && !Epochs.Has(newest)))
+        if (_lasting is null && view.Secrets.TryGetValue(0, out KmsSecret? lasting))
         {
-            Open();
+            lock (_opening)
+            {
+                _lasting ??= Open(lasting);
+            }
         }
 
         return _lasting is not null;
@@ -61,7 +64,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
         return Hkdf.DeriveKey(lasting.Span, default, info, Length);
     }
 
-    /// <summary>Decrypts a domain key from the store. The caller must dispose it.</summary>
+    /// <summary>Decrypts a secret from the store. The caller must dispose it.</summary>
     public SecretBuffer Open(KmsSecret secret) => _sealer.OpenSecret(KmsRecords.PathOfSecret(secret.Epoch), secret.Sealed);
 
     public void Dispose()
@@ -69,30 +72,5 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
         Epochs.Dispose();
         _lasting?.Dispose();
         _sealer.Dispose();
-    }
-
-    // Decrypts the store's domain keys (numbers from 1), and the secret that never changes (number 0).
-    private void Open()
-    {
-        lock (_opening)
-        {
-            foreach (KmsSecret secret in view.Secrets.Values.Where(secret => secret.Epoch > 0).OrderBy(secret => secret.Epoch))
-            {
-                using SecretBuffer key = Open(secret);
-                Epochs.AddInMemory(secret.Epoch, key.Span);
-            }
-
-            if (_lasting is null && view.Secrets.TryGetValue(0, out KmsSecret? lasting))
-            {
-                _lasting = Open(lasting);
-            }
-        }
-    }
-
-    private Change Generate(ulong epoch)
-    {
-        string path = KmsRecords.PathOfSecret(epoch);
-        using SecretBuffer secret = SecretBuffer.Random(Length);
-        return Change.Put(path, KmsRecords.Write(new KmsSecret(epoch, _sealer.Seal(path, version: 0, secret.Span))));
     }
 }

@@ -78,7 +78,7 @@ internal sealed class TokenEpochs(
             }
 
             bool hasStepped = true;
-            while (hasStepped && state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs && secrets.TryLoad())
+            while (hasStepped && secrets.TryLoad())
             {
                 hasStepped = await StepAsync(cancel);
             }
@@ -168,26 +168,21 @@ internal sealed class TokenEpochs(
             || await PruneDeletionsAsync(cancel);
     }
 
-    // Earlier releases kept domain keys in the store. This method copies the keys to this HSM's key file. Once every
-    // HSM has them, it replaces each key in the store with the key's check value.
+    // Finishes migration 2 of StoreMigrations, which needs every HSM. When all have reported that they have the
+    // store's domain keys, it replaces each key in the store with the key's check value.
     private async ValueTask<bool> TakeKeysOutOfStoreAsync(CancellationToken cancel)
     {
         KmsSecret[] stored = [.. _view.Secrets.Values.Where(secret => secret.Epoch > 0)];
+        if (stored.Length == 0 || exchange.ListMembersLacking(_view.NewestInStore).Any())
+        {
+            return false;
+        }
+
         var changes = new List<Change>();
         foreach (KmsSecret secret in stored)
         {
             using SecretBuffer key = secrets.Open(secret);
-            if (!secrets.Epochs.IsInFile(secret.Epoch))
-            {
-                secrets.Epochs.SaveToFile(secret.Epoch, key.Span);
-            }
-
             changes.Add(Put(new TokenEpoch(secret.Epoch, KeyTokenKeys.CheckValueOf(key.Span), LongAgo, clock.Wall)));
-        }
-
-        if (stored.Length == 0 || exchange.ListMembersLacking(_view.NewestInStore).Any())
-        {
-            return false;
         }
 
         return await CommitIfDueAsync(

@@ -1,39 +1,20 @@
 using System.Formats.Cbor;
 using System.Globalization;
-using Strongroom.Hsm.Membership;
 using Strongroom.Store;
 
 namespace Strongroom.Hsm.KmsState;
 
 /// <summary>
-/// The records of a cluster for its KMS, below <c>kms/</c>. The formats depend on the cluster's record form (<see cref="Member"/>).
-/// From form 3 on: <c>servers/NAME</c> is [1, instance key], <c>secret</c> is [1, 32 encrypted bytes], <c>ends/KEY</c> is [1, seconds since
-/// 1970], <c>epochs/N</c> is [1, 32 encrypted bytes], which are the epoch's key.
-/// From form 4 on, the domain keys are not in the store: <c>epochs/N</c> is [2, check, begun, used], with seconds since 1970 or 0,
+/// The records of a cluster for its KMS, below <c>kms/</c>. Times are seconds since 1970.
+/// <c>servers/NAME</c> is [1, instance key], or after a rotation of its identity [2, instance key, next instance key or nothing, rotated].
+/// <c>secret</c> is [1, 32 encrypted bytes], <c>epochs/N</c> is [2, check, begun or 0, used], <c>ends/KEY</c> is [2, time, version, is cancelled],
 /// <c>holders/HSM</c> is [1, newest epoch, question, answer], and <c>renewals/NAME</c> is [1, oldest epoch].
-/// From form 5 on: <c>partners/NAME</c> is [1, public key].
-/// From form 6 on: <c>ends/KEY</c> is [2, seconds since 1970, version, is cancelled].
-/// From form 7 on: <c>rotation</c> is [1, wanted epoch, reached epoch, days, scheduled], and <c>servers/NAME</c> of a server whose identity was
-/// rotated is [2, instance key, next instance key or nothing, rotated].
+/// <c>partners/NAME</c> is [1, public key], and <c>rotation</c> is [1, wanted epoch, reached epoch, days, scheduled].
+/// Two forms are only read: <c>epochs/N</c> as [1, the encrypted domain key], and <c>ends/KEY</c> as [1, time].
 /// </summary>
 internal static class KmsRecords
 {
     public const string Prefix = "kms/";
-
-    /// <summary>The first record form with these records.</summary>
-    public const int Form = 3;
-
-    /// <summary>The first record form in which the domain keys are not in the store.</summary>
-    public const int FormOfKeptEpochs = 4;
-
-    /// <summary>The first record form with key partners.</summary>
-    public const int FormOfPartners = 5;
-
-    /// <summary>The first record form in which messages about the deletion of a key have versions.</summary>
-    public const int FormOfOrderedEnds = 6;
-
-    /// <summary>The first record form in which the metadata key and the servers' identities can be rotated.</summary>
-    public const int FormOfRotation = 7;
 
     public const string PathOfRotation = "kms/rotation";
 
@@ -98,9 +79,6 @@ internal static class KmsRecords
     public static byte[] Write(KeyPartner partner) => Write(Format, writer => writer.WriteByteString(partner.Key.Span));
 
     public static byte[] Write(KmsSecret secret) => Write(Format, writer => writer.WriteByteString(secret.Sealed.Span));
-
-    /// <summary>Writes a deletion without its version, for clusters before <see cref="FormOfOrderedEnds"/>.</summary>
-    public static byte[] WriteUnordered(ScheduledDeletion end) => Write(Format, writer => writer.WriteInt64(end.At.ToUnixTimeSeconds()));
 
     public static byte[] Write(ScheduledDeletion end) =>
         Write(

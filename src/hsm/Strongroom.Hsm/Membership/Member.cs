@@ -14,13 +14,8 @@ public sealed record Member(
     DateTimeOffset Admitted
 )
 {
-    // The record formats: 1 is the base format. 2 adds several HSMs, 3 records for the KMS, 4 epochs of key tokens whose keys are
-    // not in the store, 5 key partners, 6 ordered messages about the deletion of KMS keys, 7 the rotation of keys, 8 shared
-    // settings, 9 requests for approvals and former passwords, 10 the settings approve-rights, short-wrap-tags,
-    // local-socket, strict-fips and require-fips-provider, and the end of all logins, 11 auditors and the settings
-    // named-approvals and password-approvals.
-    // Increase the number for each new record that released programs can't read.
-    // Write that record only if MembershipRequests.WrittenForm has reached the number.
+    // Increase the number for each new record or setting that 0.11.0 can't read.
+    // Write that record only if MembershipView.WrittenForm has reached the number.
     private const int Newest = 11;
 
     /// <summary>
@@ -28,7 +23,7 @@ public sealed record Member(
     /// </summary>
     public static int NewestForm { get; } = AppContext.TryGetSwitch("Strongroom.NextRecordForm", out bool isNext) && isNext ? Newest + 1 : Newest;
 
-    /// <summary>The newest record format that the HSM's program can read.</summary>
+    /// <summary>The newest record format that the HSM's program could read at its last start.</summary>
     public int RecordForm { get; init; } = NewestForm;
 
     /// <summary>The member that admitted it. The cluster's first HSM admitted itself.</summary>

@@ -4,7 +4,7 @@ namespace Strongroom.Hsm.Membership;
 
 /// <summary>
 /// The record of a member: <c>[1, HSM, identity key, wrapping key, address, port, zone, admitted (Unix ms), admitted by, endorsement,
-/// record format]</c> under <c>members/</c> and its id. From record format 7 on, a member that has replaced its wrapping key adds its first one.
+/// record format]</c> under <c>members/</c> and its id. A member that has replaced its wrapping key adds its first one.
 /// </summary>
 public static class MemberRecord
 {

@@ -14,7 +14,7 @@ internal sealed class MembershipView
 
     public ConcurrentDictionary<string, Member> Members { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Null in stores of the first release, until their HSM has written it.</summary>
+    /// <summary>Null until the first HSM has written it.</summary>
     public ClusterCertificate? Certificate { get; private set; }
 
     /// <summary>The next TLS key, encrypted as in <see cref="Certificate"/>; null if none was generated.</summary>
@@ -36,8 +36,8 @@ internal sealed class MembershipView
     public bool IsAlone => _memberCount <= 1;
 
     /// <summary>
-    /// The newest record format that is written. Every HSM of the cluster can read it, so that the HSMs can be upgraded one after the
-    /// other. 1 is the base format.
+    /// The newest record format that is written. Every HSM that serves can read it. It is below <see cref="FormRecord.Baseline"/> only
+    /// before the store's migrations have run.
     /// </summary>
     public int WrittenForm { get; private set; } = 1;
 
@@ -62,8 +62,6 @@ internal sealed class MembershipView
 
     /// <summary>The newest epoch whose key an HSM has stored. Every HSM has the first one.</summary>
     public ulong ConfirmedEpochOf(string hsm) => Rotation?.Holders.GetValueOrDefault(hsm, defaultValue: 1UL) ?? 1;
-
-    public bool CanAllRead(int form) => !Members.IsEmpty && Members.Values.All(member => member.RecordForm >= form);
 
     public bool IsWithdrawn(string hsm) => _withdrawn.Values.Any(withdrawn => withdrawn.Hsm == hsm);
 

@@ -17,9 +17,6 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
 {
     public const string Path = "rotation";
 
-    /// <summary>The first record form with this record.</summary>
-    public const int Form = 7;
-
     private const int Format = 1;
     private const int Fields = 11;
 

@@ -360,11 +360,6 @@ public static class Refusals
         Rv.ActionProhibited,
         "no other HSM that answers has all keys of the cluster, so nothing was zeroized. Start or add another HSM. To destroy the last HSM, run strongroom hsm zeroize on its machine"
     );
-    public static readonly Cause ProgramTooOld = new(Rv.ActionProhibited, "an HSM of the cluster runs a program that can't do this: upgrade every HSM first");
-    public static readonly Cause RotationTooNew = new(
-        Rv.ActionProhibited,
-        "an HSM of the cluster runs a program that can't replace the cluster key: upgrade every HSM first"
-    );
     public static readonly Cause RotationDays = new(Rv.ArgumentsBad, "the interval must be 1 to 3650 days, or never");
     public static readonly Cause HsmsChanged = new(Rv.FunctionFailed, "the cluster's HSMs have changed meanwhile: try again");
 
@@ -380,16 +375,11 @@ public static class Refusals
     public static readonly Cause KmsServerThere = new(Rv.ArgumentsBad, "another KMS server with this name or key is already enrolled: withdraw it first");
     public static readonly Cause KmsServerUnknown = new(Rv.ArgumentsBad, "no KMS server with this name is enrolled");
     public static readonly Cause TooManyKmsServers = new(Rv.DeviceMemory, "the cluster has 64 KMS servers, which is the maximum");
-    public static readonly Cause KmsHsmsTooOld = new(Rv.ActionProhibited, "an HSM of the cluster runs a program without KMS support: upgrade every HSM first");
     public static readonly Cause KmsKeysComing = new(
         (Rv)0x10000,
         "this HSM is waiting for the domain keys of the KMS, which another HSM of the cluster will send"
     ); // the protocol's Status.Behind: clients ask another HSM
     public static readonly Cause KmsEpochUnknown = new(Rv.ArgumentsBad, "this domain key does not exist yet");
-    public static readonly Cause KmsRotationTooNew = new(
-        Rv.ActionProhibited,
-        "an HSM of the cluster runs a program that can't replace the KMS's metadata key: upgrade every HSM and KMS server first"
-    );
     public static readonly Cause KmsRotationDays = new(Rv.ArgumentsBad, "the interval must be 1 to 3650 days, or 0 for never");
     public static readonly Cause KmsRotationNotDue = new(Rv.ActionProhibited, "no schedule requires a new identity now: run strongroom kms rotate");
     public static readonly Cause KeyTokenWrong = new(
@@ -443,10 +433,6 @@ public static class Refusals
         "a cluster in development mode can't be a key partner, because everybody can use its keys"
     );
     public static readonly Cause KeyPartnerSelf = new(Rv.ArgumentsBad, "this is an address of this cluster itself");
-    public static readonly Cause KeyPartnersTooNew = new(
-        Rv.ActionProhibited,
-        "an HSM of the cluster runs a program without support for key partners: upgrade every HSM first"
-    );
     public static readonly Cause TooManyKeyPartners = new(Rv.DeviceMemory, "the cluster has 64 key partners, which is the maximum");
     public static readonly Cause KeyParcelWrong = new(Rv.WrappedKeyInvalid, "this is not a KMS key from another cluster, or it was changed");
     public static readonly Cause KeyParcelForOthers = new(Rv.WrappedKeyInvalid, "the KMS key was sent to another cluster");

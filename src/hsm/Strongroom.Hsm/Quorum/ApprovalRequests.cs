@@ -30,7 +30,6 @@ public sealed class ApprovalRequests
     internal const string NewestRequestPath = ModuleRecord.Prefix + "newest-request";
 
     private static readonly Cause BadOperations = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User, Quorum or Cluster");
-    private static readonly Cause HsmTooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
     private static readonly Cause TooMany = new(
         Rv.DeviceMemory,
         "the cluster has too many requests. Reject some with `strongroom approve --reject CODE`, or wait a day"
@@ -382,18 +381,10 @@ public sealed class ApprovalRequests
         [
             .. StoredRequests.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
         ];
-        // Release 0.10.0 can't read a request of the service Quorum. The format OnDemand marks the HSMs that can.
-        bool isTooOld =
-            _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
         // Approving needs registered keys. The exception is a job or a right in the KMS that needs one approval: an admin's password is enough.
         bool isJob = wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
         bool isRight = wanted.Text.StartsWith("in the KMS, ", StringComparison.Ordinal);
         bool needsKeys = _state.Quorum.ApprovalsFor(wanted.Service) > 1 || !(isJob || isRight);
-        if (isTooOld)
-        {
-            return Proposal.Refuse<Outcome<RequestInfo>>(HsmTooOld);
-        }
-
         if (Find(wanted.Text, wanted.Service) is { } existing)
         {
             return Proposal.Refuse<Outcome<RequestInfo>>(existing);

@@ -47,7 +47,7 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
 
     /// <summary>
     /// Whether a token for this operation also permits <paramref name="wanted"/>. A token without a key permits any key.
-    /// Released clients request such tokens, and approvers see them as "ANY key".
+    /// Approvers see it as "ANY key".
     /// </summary>
     internal bool Covers(NamedOperation? wanted) => wanted is { } other && (this == other || this == other with { Key = null });
 }

@@ -37,10 +37,7 @@ internal sealed record RequestRecord(
 
     public bool HasUsedOperation => Uses.Any(use => use != 0);
 
-    /// <summary>
-    /// Returns the value that a password approval stores instead of a public key. Older HSMs find no such key, so they
-    /// don't count the approval.
-    /// </summary>
+    /// <summary>Returns the value that a password approval stores instead of a public key.</summary>
     public static byte[] PasswordMark(UserRecord admin) => Encoding.ASCII.GetBytes($"password {admin.Generation}");
 
     /// <summary>Whether the key stored with an approval is still the admin's public key or <see cref="PasswordMark"/>.</summary>

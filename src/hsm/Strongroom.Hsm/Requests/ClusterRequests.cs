@@ -1,7 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;
-using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Settings;
 using Strongroom.Store.Commits;
@@ -92,7 +91,7 @@ public sealed class ClusterRequests
         _journal.LogManagement(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
 
-        ValueTask<Outcome> Commit(Mandate mandate) => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, changes), cancel);
+        ValueTask<Outcome> Commit(Mandate mandate) => _committer.TryAsync(mandate, view => ProposeSettings(view, changes), cancel);
     }
 
     /// <summary>Turns auto-join on in a cluster that has no admin yet. The creator of the cluster can do this.</summary>
@@ -143,35 +142,14 @@ public sealed class ClusterRequests
         return ChangeCertificateAsync(caller, Permission.RenewCertificate, detail: null, renew, operationText);
     }
 
-    // Refuses the settings if any HSM can't read their format, or if they require a FIPS provider and this HSM has none.
-    private Cause? RefuseSettings(ClusterSettings wanted)
-    {
-        bool lacksFormat = wanted.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form;
-        if (lacksFormat || (wanted.NeedsNewestForm && !_state.Membership.CanAllRead(FormRecord.OnDemand)))
-        {
-            return Refusals.ProgramTooOld;
-        }
+    private Cause? RefuseSettings(ClusterSettings wanted) => wanted.RequireFipsProvider && !_options.FipsProvider ? Refusals.NoFipsProvider : null;
 
-        return wanted.RequireFipsProvider && !_options.FipsProvider ? Refusals.NoFipsProvider : null;
-    }
-
-    // Applies the changes to the current settings. `wanted` (the same changes on the defaults) is only for RefuseSettings.
-    private Proposal<Outcome> ProposeSettings(ISealedView view, ClusterSettings wanted, IReadOnlyList<(string Name, string Value)> requested)
+    private Proposal<Outcome> ProposeSettings(ISealedView view, IReadOnlyList<(string Name, string Value)> requested)
     {
         ClusterSettings settings = ApplyChanges(_state.Settings, requested).Value;
-        bool changesUnwrap = settings.TrustedGcmUnwrap != _state.Settings.TrustedGcmUnwrap;
-        Change[]? formatUpgrade = settings.NeedsNewestForm ? FormRecord.RequireOnDemandForm(_state.Membership, view) : [];
-        bool canStoreUnwrap = _state.Membership.WrittenForm >= ModuleRecord.Form;
-        if (formatUpgrade is null || (changesUnwrap && !canStoreUnwrap)) // null: an HSM can't read the newest format
-        {
-            return Proposal.Refuse<Outcome>(Refusals.ProgramTooOld);
-        }
-
-        Change[] unwrap = changesUnwrap ? [GcmUnwrapRecord.Put(settings.TrustedGcmUnwrap)] : [];
-        bool canStoreDeclined = _state.Membership.WrittenForm >= SharedRecord.Form;
-        var declined = canStoreDeclined ? DeclinedProtections.Record(view, requested.Select(change => change.Name), settings) : [];
-        Change[] changes = [Change.Put(ClusterSettings.Path, settings.Write()), .. formatUpgrade, .. unwrap, .. declined];
-        return RefuseSettings(wanted) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, changes);
+        Change[] unwrap = settings.TrustedGcmUnwrap == _state.Settings.TrustedGcmUnwrap ? [] : [GcmUnwrapRecord.Put(settings.TrustedGcmUnwrap)];
+        var declined = DeclinedProtections.Record(view, requested.Select(change => change.Name), settings);
+        return Proposal.Write(Outcome.Ok, [Change.Put(ClusterSettings.Path, settings.Write()), .. unwrap, .. declined]);
     }
 
     private async ValueTask<Outcome> ChangeCertificateAsync(

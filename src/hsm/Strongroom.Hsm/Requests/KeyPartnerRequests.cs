@@ -156,11 +156,6 @@ public sealed class KeyPartnerRequests
     {
         string path = KmsRecords.PathOfPartner(partner.Name);
         view.Version(path); // makes the change depend on the record
-        if (_state.Membership.WrittenForm < KmsRecords.FormOfPartners)
-        {
-            return Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew);
-        }
-
         if (_post.FindPartner(partner.Key) is { } enrolled)
         {
             return Proposal.Refuse(enrolled.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere);

@@ -83,17 +83,6 @@ public sealed partial class KeyTokenRequests
 
         DateTimeOffset end = _ring.DeletionTimeAfter(TimeSpan.FromDays(days));
         var deletion = new ScheduledDeletion(key.ToString(), end, version ?? scheduled?.Version ?? 0, cancels);
-        if (_state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds)
-        {
-            return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)));
-        }
-
-        if (changesNothing) // the older record format has no version, so there is nothing to update
-        {
-            return Proposal.Refuse(Outcome.Ok);
-        }
-
-        Change change = cancels ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(deletion));
-        return Proposal.Write(Outcome.Ok, change);
+        return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)));
     }
 }

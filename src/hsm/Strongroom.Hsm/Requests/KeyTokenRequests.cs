@@ -285,7 +285,7 @@ public sealed partial class KeyTokenRequests
         Outcome done = _ring.AdmitKmsServer(caller);
         string? server = done.IsOk ? caller.Server?.Name : null;
         bool isNewReport = server is not null && oldest > 0 && _state.Kms.Renewals.GetValueOrDefault(server) != oldest;
-        if (isNewReport && _state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs)
+        if (isNewReport)
         {
             if (oldest > _state.Kms.SealingEpoch)
             {

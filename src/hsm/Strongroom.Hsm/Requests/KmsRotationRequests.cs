@@ -51,8 +51,6 @@ public sealed class KmsRotationRequests
     /// <summary>The state of the rotation, for this HSM itself.</summary>
     public MetadataRotation Current => _state.Kms.Rotation;
 
-    private bool CanWrite => _state.Membership.WrittenForm >= KmsRecords.FormOfRotation;
-
     /// <summary>Returns the state of the rotation. For admins.</summary>
     public Outcome<MetadataRotation> Read(CallingInstance caller) =>
         Permissions.Check(_logins.Current(caller), Permission.ListKmsServers) is { IsOk: false } refusal ? refusal.Cause : Current;
@@ -91,7 +89,7 @@ public sealed class KmsRotationRequests
             DependOnRotation(view);
             return Current.Days == (int)days
                 ? Proposal.Refuse(Outcome.Ok) // succeeds without writing
-                : ProposeIfReadable(Put(Current with { Days = (int)days, Scheduled = _passedTime.Look().Wall }));
+                : Proposal.Write(Outcome.Ok, Put(Current with { Days = (int)days, Scheduled = _passedTime.Look().Wall }));
         }
     }
 
@@ -102,7 +100,7 @@ public sealed class KmsRotationRequests
 
         // The server's epoch can be ahead of the cluster's, if admins have accepted an older store.
         reached = Math.Min(reached, _state.Kms.SealingEpoch);
-        if (done.IsOk && reached > Math.Max(1, Current.Reached) && CanWrite)
+        if (done.IsOk && reached > Math.Max(1, Current.Reached))
         {
             done = await ChangeAsServerAsync(caller, Events.UseMetadataKey, $"epoch {reached}", _ => ProposeReached(), cancel);
         }
@@ -127,7 +125,7 @@ public sealed class KmsRotationRequests
             IsNewIdentityDue(server)
         );
 
-        Proposal<Outcome> ProposeReached() => ProposeIfReadable(Put(Current with { Reached = Math.Max(reached, Current.Reached) }));
+        Proposal<Outcome> ProposeReached() => Proposal.Write(Outcome.Ok, Put(Current with { Reached = Math.Max(reached, Current.Reached) }));
     }
 
     /// <summary>Enrols a server's next identity if one is due, or confirms it if the caller already uses it.</summary>
@@ -165,7 +163,7 @@ public sealed class KmsRotationRequests
             }
 
             EnrolledKmsServer confirmed = server with { Key = next, NextKey = null };
-            return ProposeIfReadable(Put(confirmed), Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 }));
+            return Proposal.Write(Outcome.Ok, Put(confirmed), Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 }));
         }
     }
 
@@ -188,11 +186,7 @@ public sealed class KmsRotationRequests
     private Proposal<Outcome> ProposeNextIdentity(EnrolledKmsServer server, InstanceKey next) =>
         server.NextKey != next && _state.Kms.FindServerByKey(next) is not null
             ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
-            : ProposeIfReadable(Put(server with { NextKey = next, Rotated = _passedTime.Look().Wall }));
-
-    // Proposes the changes, unless some HSM of the cluster is too old to read rotation records.
-    private Proposal<Outcome> ProposeIfReadable(params Change[] changes) =>
-        CanWrite ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
+            : Proposal.Write(Outcome.Ok, Put(server with { NextKey = next, Rotated = _passedTime.Look().Wall }));
 
     private EnrolledKmsServer? FindServer(ISealedView view, string name) =>
         view.Version(KmsRecords.PathOfServer(name)) is null ? null : _state.Kms.Servers.GetValueOrDefault(name);

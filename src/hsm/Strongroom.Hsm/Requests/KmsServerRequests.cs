@@ -91,7 +91,7 @@ public sealed class KmsServerRequests
 
     /// <summary>
     /// Withdraws a KMS server, so that every HSM refuses its next request. The same commit orders a new metadata key.
-    /// That step is skipped if an HSM is too old for it, or if no server remains to re-encrypt the records.
+    /// That step is skipped if no server remains to re-encrypt the records.
     /// </summary>
     public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel)
     {
@@ -99,11 +99,7 @@ public sealed class KmsServerRequests
             _committer.TryAsync(mandate, Propose, cancel)
         );
 
-        Proposal<Outcome> Propose(ISealedView view)
-        {
-            bool canRotate = _state.Membership.WrittenForm >= KmsRecords.FormOfRotation;
-            return ProposeRemoval(view, name, replacesKey: canRotate && _state.Kms.Servers.Count > 1);
-        }
+        Proposal<Outcome> Propose(ISealedView view) => ProposeRemoval(view, name, replacesKey: _state.Kms.Servers.Count > 1);
     }
 
     /// <summary>Enrols or withdraws a server. If nothing would change, no approval is needed.</summary>
@@ -173,11 +169,6 @@ public sealed class KmsServerRequests
             return Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown);
         }
 
-        if (replacesKey && _state.Membership.WrittenForm < KmsRecords.FormOfRotation)
-        {
-            return Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
-        }
-
         string renewalPath = KmsRecords.PathOfRenewal(name);
         Change[] renewal = view.Version(renewalPath) is null ? [] : [Change.Delete(renewalPath)];
         Change[] newKey = replacesKey ? [Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [];
@@ -187,16 +178,6 @@ public sealed class KmsServerRequests
     private Proposal<Outcome> ProposeEnrolment(ISealedView view, EnrolledKmsServer server)
     {
         view.Version(KmsRecords.PathOfSecret(0)); // so that only one enrolment creates the first secret
-        Change[] changes =
-        [
-            Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server)),
-            .. _secrets.Generate(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
-        ];
-        if (_state.Membership.WrittenForm < KmsRecords.Form)
-        {
-            return Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld);
-        }
-
         if (_state.Kms.FindServerByKey(server.Key)?.Name == server.Name)
         {
             return Proposal.Refuse(Outcome.Ok); // already enrolled, so nothing is written
@@ -212,6 +193,6 @@ public sealed class KmsServerRequests
             return Proposal.Refuse<Outcome>(Refusals.TooManyKmsServers);
         }
 
-        return Proposal.Write(Outcome.Ok, changes);
+        return Proposal.Write(Outcome.Ok, [Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server)), .. _secrets.Generate()]);
     }
 }

@@ -176,7 +176,7 @@ public sealed partial class MembershipRequests
     // Whether a member has the KMS's current domain key, or there is no such key.
     private bool HasCurrentDomainKey(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);
 
-    // A member counts as leaving if it also has a WithdrawnRecord. That needs no new record type, so older HSMs can read it.
+    // A member counts as leaving if it also has a WithdrawnRecord.
     private Change MarkAsLeaving(string hsm)
     {
         var leaving = new WithdrawnRecord(WithdrawnRecord.PathOf(_membership.Members[hsm].IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: false);

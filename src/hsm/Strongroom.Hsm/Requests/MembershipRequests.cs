@@ -42,7 +42,7 @@ public sealed partial class MembershipRequests
         remove => _membership.Changed -= value;
     }
 
-    /// <summary>The HSMs by id. Empty for a store of the first release, until this version has opened it.</summary>
+    /// <summary>The HSMs by id. Empty until the first HSM has written its record.</summary>
     public IReadOnlyList<Member> Members => [.. _membership.Members.Values.OrderBy(member => member.Hsm, StringComparer.Ordinal)];
 
     /// <summary>
@@ -74,8 +74,9 @@ public sealed partial class MembershipRequests
     /// <summary>Writes the present address of a member, and the newest record format that its program can read.</summary>
     public async ValueTask UpdateMemberAsync(string hsm, string address, int port) =>
         ThrowIfUnconfirmed(
-            await _committer.CommitAsync(_ =>
+            await _committer.CommitAsync(view =>
             {
+                view.DependOnAll(MemberRecord.Prefix); // The format must not rise in a commit that also admits an HSM.
                 if (!_membership.Members.TryGetValue(hsm, out Member? existing))
                 {
                     return Proposal.Refuse(true); // not a member, so nothing is written
@@ -98,13 +99,14 @@ public sealed partial class MembershipRequests
         string operationText = OperationTexts.AdmitHsm(wanted.Hsm, wanted.IdentityKey.Span, _options.Cluster);
         bool isNew = !_membership.Members.ContainsKey(wanted.Hsm);
         Outcome<Mandate> allowed = await PermitAsync(credentials, allowsAutoJoin: true, operationText, isFinal: isNew, cancel);
-        Outcome done = allowed.IsOk ? await CatchUpAndCommitAsync(allowed.Value, _ => ProposeAdmission(wanted), cancel) : allowed.Cause;
+        Outcome done = allowed.IsOk ? await CatchUpAndCommitAsync(allowed.Value, view => ProposeAdmission(view, wanted), cancel) : allowed.Cause;
         await LogChangeAsync(AuditOperation.AdmitHsm, wanted.Hsm, credentials, done);
         return done;
     }
 
-    private Proposal<Outcome> ProposeAdmission(Member wanted)
+    private Proposal<Outcome> ProposeAdmission(ISealedView view, Member wanted)
     {
+        view.Version(FormRecord.Path); // makes the change depend on the record format
         if (RefuseAdmission(wanted) is { } refusal)
         {
             return Proposal.Refuse<Outcome>(refusal);
@@ -176,8 +178,6 @@ public sealed partial class MembershipRequests
 
     private IEnumerable<Member> MembersExcept(string hsm) => _membership.Members.Values.Where(member => member.Hsm != hsm);
 
-    // Returns the change that switches the cluster to a newer record format, if all these members can read one. HSMs
-    // with older programs are refused afterwards.
     private Change[] RaiseForm(IEnumerable<Member> members) => FormRecord.RaiseIfAllCanRead(members, _membership.WrittenForm);
 
     private static Change Put(Member member) => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member));

@@ -54,7 +54,7 @@ public sealed class RotationRequests
             RecordsLeft: _store.Resealer.RemainingRecords,
             OldKeys: _keys.Count - 1,
             _oldKeys.KeptUntil,
-            Lacking: _newKeys.IsSupported ? [.. _oldKeys.ListUnconfirmed(_keys.CurrentEpoch)] : [],
+            Lacking: [.. _oldKeys.ListUnconfirmed(_keys.CurrentEpoch)],
             WaitsForTokenEpoch: !_state.Kms.Servers.IsEmpty && _state.Kms.SealingEpoch < _state.Membership.Rotation?.MinTokenEpoch,
             Next: _state.Membership.Rotation is { Days: > 0 } rotation ? rotation.Begun.AddDays(rotation.Days) : null
         );
@@ -102,11 +102,6 @@ public sealed class RotationRequests
             return Proposal.Refuse<Outcome>(Refusals.HsmUnknown);
         }
 
-        if (!_newKeys.IsSupported)
-        {
-            return Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
-        }
-
         Change member = Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed));
         return Proposal.Write(Outcome.Ok, [member, .. _newKeys.BeginEpoch(view, isOrdered: true, changed)]);
     }
@@ -137,21 +132,11 @@ public sealed class RotationRequests
             return Proposal.Refuse<Outcome>(Refusals.RotationDays);
         }
 
-        return _newKeys.IsSupported ? Proposal.Write(Outcome.Ok, _newKeys.SetSchedule((int)days)) : Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
+        return Proposal.Write(Outcome.Ok, _newKeys.SetSchedule((int)days));
     }
 
     private Proposal<Outcome<ulong>> ProposeEpoch(ISealedView view, bool endsLogins)
     {
-        if (!_newKeys.IsSupported)
-        {
-            return Proposal.Refuse<Outcome<ulong>>(Refusals.RotationTooNew);
-        }
-
-        if (endsLogins && _state.Membership.WrittenForm < ClusterSettings.Form)
-        {
-            return Proposal.Refuse<Outcome<ulong>>(Refusals.ProgramTooOld);
-        }
-
         ulong epoch = _keys.CurrentEpoch + 1;
         Change[] cutoff = endsLogins ? [LoginCutoff.Put(epoch)] : [];
         return Proposal.Write<Outcome<ulong>>(epoch, [.. _newKeys.BeginEpoch(view, isOrdered: true), .. cutoff]);

@@ -15,7 +15,6 @@ public sealed class SharedRecordRequests
 
     private static readonly Cause BadName = new(Rv.ArgumentsBad, "the name of a shared record must be printable ASCII without spaces");
     private static readonly Cause TooMany = new(Rv.DeviceMemory, "the cluster already has 4096 shared records");
-    private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read shared records. Upgrade all HSMs");
 
     private readonly ClusterView _state;
     private readonly Committer _committer;
@@ -34,14 +33,11 @@ public sealed class SharedRecordRequests
         _guard = new(state, requests, jobs, clock);
     }
 
-    private bool IsSupported => _state.Membership.WrittenForm >= SharedRecord.Form;
-
     /// <summary>Returns the records, ordered by name, and the time since their last change.</summary>
-    /// <returns>The version is 0 if any HSM of the cluster is too old to read shared records.</returns>
     public (ulong Version, TimeSpan Age, IEnumerable<SharedRecord> Records) Read()
     {
         SharedRecordSet shared = _guard.VisibleRecords;
-        return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values);
+        return (shared.Version, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values);
     }
 
     /// <summary>Returns the content of a record; empty if there is none.</summary>
@@ -86,11 +82,6 @@ public sealed class SharedRecordRequests
         bool exists = view.Version(path) is not null;
         SharedRecordSet current = _guard.VisibleRecords;
         SharedRecordSet next = current.With(record, default);
-        if (!IsSupported)
-        {
-            return WriteNothing(TooOld);
-        }
-
         if (current.Version != version)
         {
             return WriteNothing(0ul); // 0 tells the caller that its version is outdated.

@@ -124,7 +124,7 @@ public sealed class CallingInstance
 
     /// <summary>Permits one use of a CKA_ALWAYS_AUTHENTICATE key, after a login that named no operation.</summary>
     /// <param name="ofAnyKind">False permits only a single call, such as C_UnwrapKey. True also permits an operation with
-    /// C_…Init. Clients of earlier releases need that, because they never name the operation.</param>
+    /// C_…Init.</param>
     internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextGrant, ofAnyKind ? ForAnyUse : ForSingleCall);
 
     /// <summary>Consumes a context-specific login: the session's if it has one, else the instance's.</summary>

@@ -13,7 +13,7 @@ namespace Strongroom.Hsm.Sessions;
 /// </summary>
 internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView membership) : IDisposable
 {
-    // Released clients use this as the lifetime of the ticket, and request the next one after half of it.
+    // Clients use this as the lifetime of the ticket, and request the next one after half of it.
     private static readonly TimeSpan RenewWithin = TimeSpan.FromMinutes(10);
 
     private const int Format = 1;

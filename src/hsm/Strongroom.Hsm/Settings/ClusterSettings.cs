@@ -6,16 +6,12 @@ namespace Strongroom.Hsm.Settings;
 /// <summary>
 /// The settings of a cluster that admins can change, under <c>settings</c>: <c>[2, {name: value}]</c>. It contains only settings whose
 /// value differs from <see cref="Default"/>, with the names of <see cref="ClusterSetting"/>.
-/// The older format <c>[1, pkcs1 decryption]</c> is written if it is sufficient, so that an older release can open the store. If there is
-/// no record, all values are as in <see cref="Default"/>.
+/// Releases up to 0.11.0 also wrote <c>[1, pkcs1 decryption]</c>. If there is no record, all values are as in <see cref="Default"/>.
 /// </summary>
 /// <param name="Pkcs1Decryption">Whether C_Decrypt allows CKM_RSA_PKCS.</param>
 public sealed record ClusterSettings(bool Pkcs1Decryption)
 {
     internal const string Path = "settings";
-
-    /// <summary>The cluster's record format from which HSMs know the newest settings, and end logins on request.</summary>
-    internal const int Form = 10;
 
     private const int Format = 2;
     private const int FormatOfPkcs1Alone = 1;
@@ -67,22 +63,11 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     /// <summary>Whether an HSM may hand its root key to the installed program in a planned restart.</summary>
     public bool RestartUnsealed { get; init; } = true;
 
-    /// <summary>Whether these settings need the record format <see cref="Membership.FormRecord.OnDemand"/>.</summary>
-    internal bool NeedsNewestForm => NamedApprovals || !PasswordApprovals || !RestartUnsealed;
-
-    /// <summary>Whether only HSMs that know the record format <see cref="Form"/> can read these settings.</summary>
-    internal bool NeedsForm => ShortWrapTags || ApproveRights || StrictFips || RequireFipsProvider || !LocalSocket;
-
     internal byte[] Write()
     {
         if (TrustedGcmUnwrap)
         {
             return (this with { TrustedGcmUnwrap = false }).Write(); // That setting has its own record.
-        }
-
-        if (this == new ClusterSettings(Pkcs1Decryption)) // All other settings have their default values.
-        {
-            return RecordCbor.Write(length: 2, FormatOfPkcs1Alone, writer => writer.WriteBoolean(Pkcs1Decryption));
         }
 
         ClusterSetting[] changed = [.. ClusterSetting.All.Where(setting => setting.Show(this) != setting.Show(Default))];

@@ -12,7 +12,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
 {
     public const string Prefix = "jobs/";
 
-    /// <summary>The records with the hash of each approved job. An HSM of release 0.10.0 stores any job, but never such a record.</summary>
+    /// <summary>The records with the hash of each approved job. A stored job without such a record is not approved.</summary>
     public const string MarkPrefix = ModuleRecord.Prefix + "jobs/";
 
     /// <summary>The record which shows that the share holders have agreed to the open job.</summary>
@@ -23,7 +23,6 @@ internal sealed class JobRules(ClusterView state, string hsm)
 
     private static readonly Cause NotOwnPart = new(Rv.ActionProhibited, "only an HSM's own machine can report its part of a job");
     private static readonly Cause Unfinished = new(Rv.ActionProhibited, "an HSM has not finished its part of the job");
-    private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster is too old for jobs. Run `strongroom upgrade`");
 
     public static bool AppliesTo(string record) => record.StartsWith(Prefix, StringComparison.Ordinal) || IsPerHsmRecord(record);
 
@@ -94,11 +93,6 @@ internal sealed class JobRules(ClusterView state, string hsm)
         if (name == JobNames.Restart)
         {
             return Requirement.None;
-        }
-
-        if (state.Membership.WrittenForm < ModuleRecord.Form)
-        {
-            return new(Refusal: TooOld);
         }
 
         JsonNode arguments = ArgumentsOf(job) ?? throw new FormatException("it has no arguments");

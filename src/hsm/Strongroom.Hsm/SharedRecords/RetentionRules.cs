@@ -24,14 +24,13 @@ internal static class RetentionRules
     public static bool IsSetByRestore(string name) =>
         name.StartsWith(SharedJson.Settings, StringComparison.Ordinal) && !name.StartsWith(OfApi, StringComparison.Ordinal);
 
-    /// <param name="namesReceivers">False while an HSM of an earlier release is in the cluster. Approvals count only if all HSMs derive the same text.</param>
     /// <returns>The operation that admins must approve. Null if the change needs no approvals.</returns>
-    public static string? FindOperationText(SharedRecordSet records, SharedRecord record, bool namesReceivers)
+    public static string? FindOperationText(SharedRecordSet records, SharedRecord record)
     {
         return record.Name switch
         {
             Deletion => $"give up {(string?)SharedJson.Read(record)?["subject"]}",
-            AuditRetention.Record => DescribeAuditChange(Before(), After(), namesReceivers),
+            AuditRetention.Record => DescribeAuditChange(Before(), After()),
             OfApi + "cluster" => DescribeIfLower(value => value is null ? BackupDays : (int?)value["retention_days"] ?? 0, "keep backups for only", "days"),
             SharedJson.Settings + "kms/trail_days" => DescribeIfLower(value => (int?)value ?? TrailDays, "keep the trail for only", "days"),
             SharedJson.Settings + "kms/trail_gigabytes" => DescribeIfLower(value => (int?)value ?? TrailGigabytes, "limit the trail to", "GiB"),
@@ -75,7 +74,7 @@ internal static class RetentionRules
     private static bool NeverExpires(JsonNode? backup) => (bool?)backup?["never_expires"] == true;
 
     // Describes a change that keeps audit logs for less time, or stops or redirects their delivery. Else returns null.
-    private static string? DescribeAuditChange(JsonNode? before, JsonNode? after, bool namesReceivers)
+    private static string? DescribeAuditChange(JsonNode? before, JsonNode? after)
     {
         var retention = AuditRetention.Parse(after);
         IEnumerable<string> remaining = ListDeliveries(after).Select(delivery => delivery.Text);
@@ -89,7 +88,7 @@ internal static class RetentionRules
         string droppedText = string.Concat(dropped.Select(delivery => $". Stop sending {delivery.Text}{ReceiverSuffix(delivery.Name)}"));
         return $"keep the audit logs {retention.Describe()}{droppedText}{string.Concat(newConnections)}";
 
-        string ReceiverSuffix(JsonNode? name) => namesReceivers && name is not null ? $" (the receiver {name.ToJsonString()})" : "";
+        static string ReceiverSuffix(JsonNode? name) => name is not null ? $" (the receiver {name.ToJsonString()})" : "";
     }
 
     // Describes the receivers that get a new protocol or CA. A wrong protocol or CA would stop the delivery of logs.

@@ -71,7 +71,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
             return _machines.FindRequirement(record);
         }
 
-        string? operation = RetentionRules.FindOperationText(state.Shared, record, namesReceivers: state.Membership.CanAllRead(FormRecord.OnDemand));
+        string? operation = RetentionRules.FindOperationText(state.Shared, record);
         bool needsApproval = operation is not null && !jobs.ApprovesRepository(record) && !IsPartOfRestore(record);
         return needsApproval ? new(operation) : Requirement.None;
     }

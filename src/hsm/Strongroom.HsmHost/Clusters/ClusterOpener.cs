@@ -103,7 +103,14 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         var witnesses = new Witnesses(state, root, hardware, identity);
         try
         {
-            module = await Module.OpenAsync(CreateModuleOptions(identity), OpenStoreAsync, identity.Keys, cancel, BeginEpoch);
+            // The members in a backup don't use the restored store, and a restore drill must not contact them.
+            var options = CreateModuleOptions(identity);
+            if (decision is not { Accepted.IsOfBackup: true })
+            {
+                options = options with { RunsOldProgram = (member, certificate, token) => PeerCall.IsTooOldAsync(identity, member, certificate, token) };
+            }
+
+            module = await Module.OpenAsync(options, OpenStoreAsync, identity.Keys, cancel, BeginEpoch);
             forkFiles.RecordOpened(opened!);
             if (module.Mode != ClusterMode.Fips && state.Hsm.Fips is not null)
             {

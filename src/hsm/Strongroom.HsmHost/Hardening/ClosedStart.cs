@@ -30,13 +30,6 @@ public static partial class ClosedStart
         ["DOTNET_TieredPGO"] = "1",
     };
 
-    // Launchers of earlier releases set these too.
-    private static readonly Dictionary<string, string?> Tolerated = new()
-    {
-        ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
-        ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "64",
-    };
-
     /// <summary>The folder of the .NET runtime, if the environment names one. Null for a program that is compiled ahead of time, which loads none.</summary>
     public static string? Runtime =>
         File.Exists(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "System.Private.CoreLib.dll"))
@@ -66,7 +59,7 @@ public static partial class ClosedStart
     {
         foreach (var name in environment.Keys.Cast<string>().Order(StringComparer.Ordinal))
         {
-            if (!Allowed.TryGetValue(name, out var requiredValue) && !Tolerated.TryGetValue(name, out requiredValue))
+            if (!Allowed.TryGetValue(name, out var requiredValue))
             {
                 return $"the environment variable {name} is set; strongroom-hsm starts only with a cleared environment";
             }

@@ -128,7 +128,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             cancel
         );
 
-    /// <summary>Returns the HSM's state in the form that all releases read.</summary>
+    /// <summary>Returns the HSM's state for DescribeHsm.</summary>
     public async Task<DescribeHsmReply> DescribeAsync(CancellationToken cancel)
     {
         var report = await ReadReportAsync(cancel);

@@ -312,7 +312,6 @@ internal sealed class UnsealingSteps(
         counting.StartCounting();
     }
 
-    // Keep the words "recovery shares": releases up to 0.10.0 use them to tell a sealed HSM from a starting one.
     private WaitCause DescribeWhySealed()
     {
         var expectsPassphrase = trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _shares is null;

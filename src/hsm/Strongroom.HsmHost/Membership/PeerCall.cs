@@ -13,7 +13,7 @@ internal static class PeerCall
 {
     /// <param name="certificate">The cluster's certificate, by which this HSM recognises the other one.</param>
     /// <returns>Null if the HSM refuses or does not answer, or if another program answers at its address.</returns>
-    public static async Task<TReply?> AskAsync<TRequest, TReply>(
+    public static Task<TReply?> AskAsync<TRequest, TReply>(
         ClusterIdentity cluster,
         Member peer,
         ClusterCertificate certificate,
@@ -21,7 +21,14 @@ internal static class PeerCall
         CancellationToken cancel
     )
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : struct, IWireFields<TReply>
+        where TReply : struct, IWireFields<TReply> =>
+        CallAsync(cluster, certificate, client => client.AskAsync<TRequest, TReply>(new DnsEndPoint(peer.Address, peer.Port), request, cancel));
+
+    /// <inheritdoc cref="PeerClient.IsTooOldAsync"/>
+    public static Task<bool> IsTooOldAsync(ClusterIdentity cluster, Member peer, ClusterCertificate certificate, CancellationToken cancel) =>
+        CallAsync(cluster, certificate, client => client.IsTooOldAsync(new DnsEndPoint(peer.Address, peer.Port), cancel));
+
+    private static async Task<T?> CallAsync<T>(ClusterIdentity cluster, ClusterCertificate certificate, Func<PeerClient, Task<T>> call)
     {
         try
         {
@@ -29,11 +36,11 @@ internal static class PeerCall
             using var ownCertificate = cluster.LoadTlsCertificate();
             var ownChain = SslStreamCertificateContext.Create(ownCertificate, cluster.ReadIntermediates(), offline: true);
             var client = new PeerClient(cluster.Cluster.Value, clusterCertificate.PublicKey.ExportSubjectPublicKeyInfo(), ownChain);
-            return await client.AskAsync<TRequest, TReply>(new DnsEndPoint(peer.Address, peer.Port), request, cancel);
+            return await call(client);
         }
         catch (Exception e) when (e is IdentityException or CryptographicException or CryptoException)
         {
-            return null;
+            return default;
         }
     }
 }

@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Files;
+using Strongroom.Hsm.Membership;
 
 namespace Strongroom.HsmHost.Membership;
 
@@ -22,20 +23,37 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
     /// <returns>Null if the HSM refuses or does not answer, or if another program answers at its address.</returns>
-    public async Task<TReply?> AskAsync<TRequest, TReply>(DnsEndPoint hsm, TRequest request, CancellationToken cancel)
+    public Task<TReply?> AskAsync<TRequest, TReply>(DnsEndPoint hsm, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : struct, IWireFields<TReply>
+        where TReply : struct, IWireFields<TReply> =>
+        TalkAsync(hsm, async calls => await AttachAsync(calls) ? await calls.SendAsync<TRequest, TReply>(request, AnswerWithin) : null, cancel);
+
+    /// <summary>Whether an HSM of the cluster answers, and its program is older than 0.11.0.</summary>
+    public Task<bool> IsTooOldAsync(DnsEndPoint hsm, CancellationToken cancel) =>
+        TalkAsync(
+            hsm,
+            async calls =>
+            {
+                var health = await AttachAsync(calls) ? await calls.SendAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), AnswerWithin) : null;
+
+                // A program that refuses our protocol, or this function, is too old as well.
+                return health?.ReadForm < FormRecord.Baseline || calls.LastRv == Rv.FunctionNotSupported;
+            },
+            cancel
+        );
+
+    // Returns the default value if no HSM of the cluster answers.
+    private async Task<T?> TalkAsync<T>(DnsEndPoint hsm, Func<Calls, Task<T>> talk, CancellationToken cancel)
     {
         try
         {
             await using var stream = await ConnectAsync(hsm, cancel);
-            var calls = new Calls(stream, cancel);
-            return await AttachAsync(calls) ? await calls.SendAsync<TRequest, TReply>(request, AnswerWithin) : null;
+            return await talk(new Calls(stream, cancel));
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException or WireFormatException or OperationCanceledException)
         {
             cancel.ThrowIfCancellationRequested();
-            return null;
+            return default;
         }
     }
 
@@ -79,7 +97,6 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
         RandomSource.FillSecret(seed);
         Ed25519.DerivePublicKey(seed, publicKey);
 
-        // During an upgrade, the other HSM may be of an earlier release. It chooses the newest version that both know.
         var greeting = new HelloRequest(ProtocolLimits.Versions.ToArray(), publicKey, "strongroom-hsm");
         if (await calls.SendAsync<HelloRequest, HelloReply>(greeting, ReachWithin) is not { } hello || hello.Cluster != cluster)
         {
@@ -106,6 +123,8 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
 
         // Each request repeats the position in the cluster's history from the previous reply.
         private ReplyHead _lastReply;
+
+        public Rv LastRv => (Rv)_lastReply.Rv;
 
         /// <returns>Null if the HSM refuses the request.</returns>
         public async Task<TReply?> SendAsync<TRequest, TReply>(TRequest request, TimeSpan within)

@@ -9,15 +9,12 @@ namespace Strongroom.HsmHost.Membership;
 
 /// <summary>
 /// Stops lost HSMs that return but can't reach the recovered cluster. The recovered HSM signs <c>[cluster, its id, epoch]</c>, and all HSMs put that
-/// notice in front of their tickets: <c>0xFE, its length, the notice, the sealed ticket</c>. Clients of every release show their ticket to each HSM.
+/// notice in front of their tickets: <c>0xFE, its length, the notice, the sealed ticket</c>. Clients show their ticket to each HSM.
 /// </summary>
 internal sealed class RecoveryNotice(string cluster, Module module, Anchor anchor, ForkGuard guard)
 {
     private const string Record = "recovery-notice";
     private const string Kind = "recovery";
-
-    // HSMs that write an earlier record format refuse tickets with a notice.
-    private const int Form = 10;
 
     // A sealed ticket is a CBOR array, which never begins with this byte.
     private const byte Mark = 0xFE;
@@ -29,10 +26,9 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     /// <exception cref="StoreException">The notice was not stored.</exception>
     public async Task PublishAsync(string hsm, HardwareIdentity identity, CancellationToken cancel)
     {
-        var version = module.SharedRecords.Read().Version; // 0 if a member's release has no shared records yet.
+        var version = module.SharedRecords.Read().Version;
         var epoch = module.Position.Epoch;
-        var canWrite = version != 0 && module.Membership.WrittenForm >= Form;
-        if (!canWrite || Verify(module.SharedRecords.Find(Record), afterEpoch: 0) == (hsm, epoch))
+        if (Verify(module.SharedRecords.Find(Record), afterEpoch: 0) == (hsm, epoch))
         {
             return;
         }

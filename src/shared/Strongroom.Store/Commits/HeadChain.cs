@@ -2,7 +2,7 @@ namespace Strongroom.Store.Commits;
 
 /// <summary>
 /// Reads the heads of the commits that the store still keeps. Each must follow the previous one. They show forks that a <see cref="Lineage"/> misses:
-/// those of earlier releases, and those of processes that a snapshot has preserved with their memory.
+/// those of stored heads that have no lineage, and those of processes that a snapshot has preserved with their memory.
 /// </summary>
 internal static class HeadChain
 {

@@ -5,7 +5,7 @@ namespace Strongroom.Store.Heads;
 /// <summary>
 /// The summary of the store's whole content. It is an encrypted record that every commit replaces.
 /// CBOR array: [format version = 1, epoch, sequence, previous head's hash (32 bytes), last commit's id (16 bytes), sum of the records' tags
-/// (32 bytes, little-endian), number of records]. The <see cref="Lineage"/> follows the array, where releases before 0.10.0 ignore it.
+/// (32 bytes, little-endian), number of records]. The <see cref="Lineage"/> follows the array. Heads from before 0.10.0 have none.
 /// </summary>
 /// <param name="Sum">Sum of the tags of all existing records except the head.</param>
 public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Commit, ContentSum Sum, ulong Records)

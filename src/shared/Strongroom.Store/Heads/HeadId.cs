@@ -46,7 +46,7 @@ public readonly record struct HeadId(HeadPosition Position, HeadHash Hash, uint 
     /// <summary>Reads the bytes that <see cref="AppendTermTo"/> has added. Returns 0 if there are none.</summary>
     public static uint ReadTerm(ReadOnlySpan<byte> rest) => rest.Length == sizeof(uint) ? BinaryPrimitives.ReadUInt32BigEndian(rest) : 0;
 
-    /// <summary>Puts the term after a CBOR array, where releases before 0.10.0 ignore it.</summary>
+    /// <summary>Puts the term after a CBOR array.</summary>
     public byte[] AppendTermTo(ReadOnlySpan<byte> cbor)
     {
         Span<byte> term = stackalloc byte[sizeof(uint)];

@@ -10,11 +10,8 @@ public sealed class ClusterSettingsTests
     [Theory]
     [InlineData("8201F5", true)]
     [InlineData("8201F4", false)]
-    public void First_format_is_read_and_written_while_it_is_sufficient(string record, bool pkcs1)
-    {
+    public void First_format_is_read(string record, bool pkcs1) =>
         Assert.Equal(new ClusterSettings(pkcs1), ClusterSettings.Read(Convert.FromHexString(record)));
-        Assert.Equal(record, Convert.ToHexString(new ClusterSettings(pkcs1).Write()));
-    }
 
     [Theory]
     [InlineData(true)]
@@ -26,12 +23,12 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void Local_socket_is_stored_and_needs_the_newest_format_only_when_it_is_forbidden()
+    public void Local_socket_is_stored_only_when_it_is_forbidden()
     {
         ClusterSettings allowed = ClusterSettings.Default with { WrapWithTrusted = true },
             forbidden = allowed with { LocalSocket = false };
         Assert.Equal(-1, allowed.Write().AsSpan().IndexOf("local-socket"u8));
-        Assert.Equal((false, true), (allowed.NeedsForm, ClusterSettings.Read(forbidden.Write()).NeedsForm));
+        Assert.Equal(forbidden, ClusterSettings.Read(forbidden.Write()));
     }
 
     [Theory]
@@ -42,20 +39,20 @@ public sealed class ClusterSettingsTests
     public void Unknown_record_format_is_refused(string record) => Assert.Throws<FormatException>(() => ClusterSettings.Read(Convert.FromHexString(record)));
 
     [Fact]
-    public async Task GCM_unwrap_keeps_its_value_when_an_earlier_release_changes_a_setting()
+    public async Task GCM_unwrap_keeps_its_value_when_another_HSM_changes_a_setting()
     {
-        ClusterSettings ofEarlier = ClusterSettings.Default with { WrapWithTrusted = true };
-        Assert.Equal(ofEarlier.Write(), (ofEarlier with { TrustedGcmUnwrap = true }).Write());
+        ClusterSettings others = ClusterSettings.Default with { WrapWithTrusted = true };
+        Assert.Equal(others.Write(), (others with { TrustedGcmUnwrap = true }).Write());
 
         await using TestHsm hsm = await KmsKeys.KmsHsm.FoundAsync();
         foreach (string value in (string[])["on", "off"])
         {
             TestInstance admin = await hsm.AdminAsync();
             Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [("trusted-gcm-unwrap", value)], TestHsm.Cancel));
-            await hsm.WriteElsewhereAsync(Change.Put(ClusterSettings.Path, ofEarlier.Write()));
+            await hsm.WriteElsewhereAsync(Change.Put(ClusterSettings.Path, others.Write()));
             Assert.Null(await hsm.Module.FindStoreTroubleAsync(TestHsm.Cancel));
 
-            ClusterSettings expected = ofEarlier with { TrustedGcmUnwrap = value == "on" };
+            ClusterSettings expected = others with { TrustedGcmUnwrap = value == "on" };
             Assert.Equal(expected, hsm.Module.Parts.State.Settings);
             await hsm.RestartAsync();
             Assert.Equal(expected, hsm.Module.Parts.State.Settings);

@@ -124,6 +124,7 @@ internal sealed class TestHsm : IAsyncDisposable
     public async Task RestartAsync()
     {
         await CloseAsync();
+        Module = null!;
         Module = await Module.OpenAsync(Options, OpenStoreAsync, Keys, Cancel);
     }
 
@@ -208,7 +209,11 @@ internal sealed class TestHsm : IAsyncDisposable
 
     private async Task CloseAsync()
     {
-        await Module.DisposeAsync();
+        if (Module is not null) // Null after a restart that failed.
+        {
+            await Module.DisposeAsync();
+        }
+
         if (_store is not null)
         {
             await _store.DisposeAsync();

@@ -161,19 +161,6 @@ public sealed class RotationTests
     }
 
     [Fact]
-    public async Task Rotation_is_refused_until_every_HSM_is_upgraded()
-    {
-        await using TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(TestHsm.HsmName) with { RecordForm = RotationRecord.Form - 1 }, KmsHsm.Certificate);
-        TestInstance admin = await hsm.AdminAsync();
-        Assert.Equal(Refusals.RotationTooNew, (await hsm.Module.Rotation.RotateAsync(admin.Caller, Cancel)).Cause);
-        Assert.Equal(Refusals.RotationTooNew, (await hsm.Module.Rotation.ScheduleAsync(admin.Caller, 1, Cancel)).Cause);
-
-        await hsm.Module.Membership.UpdateMemberAsync(TestHsm.HsmName, "127.0.0.1", 2223);
-        await RotateAsync(hsm);
-    }
-
-    [Fact]
     public async Task Copy_of_the_store_is_accepted_for_the_retention_time_and_later_names_the_restore()
     {
         await using EpochCluster cluster = await EpochCluster.StartAsync();

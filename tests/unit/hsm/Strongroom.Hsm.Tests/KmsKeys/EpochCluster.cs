@@ -25,6 +25,9 @@ internal sealed class EpochCluster : IAsyncDisposable
 
     public List<Node> Members { get; } = [new(TestHsm.HsmName)];
 
+    /// <summary>The members that answer as programs before 0.11.0 do.</summary>
+    public HashSet<string> OldPrograms { get; } = [];
+
     public IEnumerable<Node> Running => Members.Where(node => node.Store is not null);
 
     /// <summary>An HSM that runs.</summary>
@@ -67,7 +70,19 @@ internal sealed class EpochCluster : IAsyncDisposable
         return node;
     }
 
-    public async Task StartAsync(Node node) => node.Module = await Module.OpenAsync(Options(node), Opener(node), _keys, Cancel);
+    public async Task StartAsync(Node node)
+    {
+        try
+        {
+            node.Module = await Module.OpenAsync(Options(node), Opener(node), _keys, Cancel);
+        }
+        catch (StoreException) when (node.Store is not null)
+        {
+            await node.Store.DisposeAsync();
+            node.Store = null;
+            throw;
+        }
+    }
 
     /// <summary>Starts an HSM at which admins accept the store, with the present <see cref="Members"/>.</summary>
     public async Task AcceptAsync(Node node) => node.Module = await Module.OpenAsync(Options(node), Opener(node), _keys, Cancel, _ =>
@@ -152,6 +167,7 @@ internal sealed class EpochCluster : IAsyncDisposable
             Clock = _clock,
             BootClock = _clock.Boot,
             TokenKeys = node.Keys,
+            RunsOldProgram = (member, _, _) => Task.FromResult(OldPrograms.Contains(member.Hsm)),
             Passwords = PasswordCost.DevelopmentLogin,
         };
 

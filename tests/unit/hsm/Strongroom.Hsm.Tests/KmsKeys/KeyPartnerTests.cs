@@ -145,7 +145,7 @@ public sealed class KeyPartnerTests : IAsyncLifetime
         (KmsCall key, ReadOnlyMemory<byte> token) = Make(_here, _sender, isMultiRegion: true);
         ReadOnlyMemory<byte> parcel = Send(key, [token], await AddressAsync(_there)).Value;
         Assert.True(Receive(parcel).IsOk);
-        Assert.True((await _there.Module.KeyTokens.ScheduleDeletionAsync(_receiver.Caller, key, 7, TestHsm.Cancel)).IsOk);
+        Assert.True((await _there.Module.KeyTokens.SetDeletionAsync(_receiver.Caller, key, 7, version: 1, TestHsm.Cancel)).IsOk);
         Assert.Equal(Refusals.KmsKeyEnding, Receive(parcel).Cause);
         await PassAsync(_there, TimeSpan.FromDays(8));
         Assert.Equal(Refusals.KmsKeyEnded, Receive(Send(key, [token], await AddressAsync(_there)).Value).Cause);
@@ -188,18 +188,6 @@ public sealed class KeyPartnerTests : IAsyncLifetime
             Ed25519.Sign(seed, [.. TestHsm.Bytes($"strongroom {kind} v1\0"), .. content], signature);
             return [.. signature, .. content];
         }
-    }
-
-    [Fact]
-    public async Task Partners_cannot_be_enrolled_while_an_older_release_is_running()
-    {
-        await using TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.WriteFirstMemberAsync(Member(TestHsm.HsmName) with { RecordForm = KmsRecords.FormOfKeptEpochs }, Certificate);
-        await EnrolAsync(hsm, "kms");
-        Assert.Equal(
-            Refusals.KeyPartnersTooNew,
-            (await hsm.Module.KeyPartners.EnrolAsync((await hsm.AdminAsync()).Caller, "there", await AddressAsync(_there), TestHsm.Cancel)).Cause
-        );
     }
 
     private static async Task<ReadOnlyMemory<byte>> AddressAsync(TestHsm hsm) =>

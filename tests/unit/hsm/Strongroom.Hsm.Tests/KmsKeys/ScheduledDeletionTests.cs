@@ -43,25 +43,4 @@ public sealed class ScheduledDeletionTests
 
         Outcome Use() => hsm.Module.KeyTokens.Seal(server.Caller, call, token, default, TestHsm.Bytes("data"), 0, null).WithoutValue();
     }
-
-    [Fact]
-    public async Task Servers_and_HSMs_of_the_previous_release_continue_to_work()
-    {
-        await using TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.WriteFirstMemberAsync(Member(TestHsm.HsmName) with { RecordForm = KmsRecords.FormOfPartners }, Certificate);
-        TestInstance server = await EnrolAsync(hsm, "kms-1");
-        (KmsCall call, _) = Make(hsm, server);
-        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, call, 7, 1, Cancel)).IsOk);
-        Assert.Equal((true, 0UL), Known());
-        await hsm.Module.Membership.UpdateMemberAsync(TestHsm.HsmName, "127.0.0.1", 2223); // the newer release does this when it starts
-        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, call, 0, 2, Cancel)).IsOk);
-        Assert.Equal((false, 2UL), Known());
-        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, call, 8, Cancel)).Value);
-        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, call, 9, Cancel)).Value);
-        Assert.True((await hsm.Module.KeyTokens.CancelDeletionAsync(server.Caller, call, Cancel)).IsOk);
-        Assert.Equal((false, 2UL), Known());
-
-        (bool, ulong) Known() =>
-            Assert.Single(hsm.Module.KeyTokens.ListDeletions(server.Caller, "", 9).Value) is var (_, isEnding, version) ? (isEnding, version) : default;
-    }
 }

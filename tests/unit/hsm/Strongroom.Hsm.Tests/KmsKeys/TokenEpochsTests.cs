@@ -27,7 +27,7 @@ public sealed class TokenEpochsTests
         (KmsCall kept, ReadOnlyMemory<byte> keptToken) = Make(hsm, server);
         (KmsCall deleted, ReadOnlyMemory<byte> deletedToken) = Make(hsm, server);
         ReadOnlyMemory<byte> ciphertext = Seal(hsm, server, kept, keptToken).Value;
-        Assert.True((await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, deleted, 7, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, deleted, 7, version: 1, Cancel)).IsOk);
         string yesterday = hsm.Database + ".yesterday";
         Copy(hsm.Database, yesterday);
 
@@ -70,7 +70,7 @@ public sealed class TokenEpochsTests
         (KmsCall ending, ReadOnlyMemory<byte> endingToken) = Make(hsm, server);
         await PassAsync(hsm, TimeSpan.FromDays(31));
         Assert.True((await hsm.Module.KeyTokens.ReportOldestEpochAsync(server.Caller, 2, Cancel)).IsOk);
-        Assert.True((await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, ending, 7, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, ending, 7, version: 1, Cancel)).IsOk);
         foreach (int days in new[] { 100, -100, -10_000, 10_000 })
         {
             hsm.Clock.Jump(TimeSpan.FromDays(days));
@@ -80,7 +80,7 @@ public sealed class TokenEpochsTests
         }
 
         Assert.True(Seal(hsm, server, kept, keptToken).IsOk);
-        Assert.True((await hsm.Module.KeyTokens.CancelDeletionAsync(server.Caller, ending, Cancel)).IsOk);
+        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, ending, 0, version: 2, Cancel)).IsOk);
         Assert.True(Seal(hsm, server, ending, endingToken).IsOk);
     }
 
@@ -141,25 +141,6 @@ public sealed class TokenEpochsTests
         await other.RequestOrReportAsync(Cancel);
         await PassAsync(hsm, TimeSpan.Zero);
         Assert.Equal(2UL, parts.State.Kms.SealingEpoch);
-    }
-
-    [Fact]
-    public async Task Epochs_of_an_earlier_release_still_work_and_their_keys_are_removed_from_the_store()
-    {
-        await using TestHsm hsm = await TestHsm.StartAsync();
-        await hsm.Module.Membership.WriteFirstMemberAsync(Member(TestHsm.HsmName) with { RecordForm = KmsRecords.Form }, Certificate);
-        TestInstance server = await EnrolAsync(hsm, "kms-1");
-        (KmsCall call, ReadOnlyMemory<byte> token) = Make(hsm, server);
-        Assert.Equal((1UL, 0), (hsm.Module.Parts.State.Kms.NewestInStore, hsm.Module.Parts.State.Kms.Epochs.Count));
-
-        await hsm.RestartAsync();
-        server.Attach(hsm.Module);
-        Assert.True(Seal(hsm, server, call, token).IsOk);
-        await hsm.Module.Membership.UpdateMemberAsync(TestHsm.HsmName, "127.0.0.1", 2223); // the newer release does this when it starts
-        await PassAsync(hsm, TimeSpan.Zero);
-        Assert.Equal((0UL, 2UL), (hsm.Module.Parts.State.Kms.NewestInStore, hsm.Module.Parts.State.Kms.SealingEpoch));
-        Assert.True(Seal(hsm, server, call, token).IsOk);
-        Assert.True(Seal(hsm, server, call, Renew(hsm, server, call, token).Value).IsOk);
     }
 
     private static Outcome<ReadOnlyMemory<byte>> Seal(TestHsm hsm, TestInstance server, KmsCall call, ReadOnlyMemory<byte> token) =>

@@ -214,28 +214,6 @@ public sealed class RequestedOperationsTests
         );
     }
 
-    [Theory]
-    [InlineData("named-approvals", "on")]
-    [InlineData("password-approvals", "off")]
-    [InlineData("auditor", "")]
-    public async Task Newest_format_is_written_only_on_demand_and_only_if_all_HSMs_read_it(string name, string value)
-    {
-        foreach (int form in (int[])[FormRecord.OnDemand - 1, FormRecord.OnDemand])
-        {
-            await using TestHsm hsm = await TestHsm.StartAsync();
-            await hsm.Module.Membership.WriteFirstMemberAsync(KmsHsm.Member(HsmName) with { RecordForm = form }, KmsHsm.Certificate);
-            TestInstance admin = await hsm.AdminAsync();
-            Assert.Equal(FormRecord.OnDemand - 1, hsm.Module.Membership.WrittenForm);
-
-            Outcome done = value is ""
-                ? await hsm.Module.Users.CreateAsync(admin.Caller, "audrey", Role.Auditor, Bytes(UserPassword), Cancel)
-                : await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [(name, value)], Cancel);
-            await hsm.RestartAsync();
-
-            Assert.Equal((form == FormRecord.OnDemand ? null : Refusals.ProgramTooOld, form), (done.Cause, hsm.Module.Membership.WrittenForm));
-        }
-    }
-
     private static async Task<QuorumWorld> StartAsync(bool hasAnchor = true)
     {
         QuorumWorld world = await QuorumWorld.StartAsync();

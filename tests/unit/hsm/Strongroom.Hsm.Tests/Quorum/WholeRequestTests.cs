@@ -86,19 +86,13 @@ public sealed partial class WholeRequestTests
     [InlineData("EnrolKmsServer")]
     [InlineData("RotateKmsKey")]
     [InlineData("EnrolKeyPartner")]
-    public async Task Request_of_an_earlier_release_names_no_key_and_permits_one_change_until_all_HSMs_are_upgraded(string function)
+    public async Task Stored_request_that_names_no_key_permits_nothing(string function)
     {
         Row row = Rows[function];
         await using QuorumWorld world = await StartAsync();
         await world.Module.Approvals.OpenAsync($"as admin {function} {row.OperationText!.Split(" with the key ")[0]}", "", QuorumService.Cluster, Cancel);
         await ApproveAsync(world, Assert.Single(world.Module.Approvals.Waiting));
 
-        Assert.Equal(Rv.FunctionRejected, (await row.Run(new(world, changed: null)))?.Rv);
-
-        Member earlier = Member(TestHsm.HsmName) with { RecordForm = FormRecord.OnDemand - 1 };
-        await world.Hsm.WriteElsewhereAsync(Store.Commits.Change.Put(MemberRecord.PathOf(earlier.Hsm), MemberRecord.Write(earlier)));
-        Assert.Equal(Rv.FunctionRejected, (await row.Run(new(world, "name")))?.Rv);
-        Assert.Null(await row.Run(new(world, changed: null)));
         Assert.Equal(Rv.FunctionRejected, (await row.Run(new(world, changed: null)))?.Rv);
     }
 
@@ -185,7 +179,7 @@ public sealed partial class WholeRequestTests
         return world;
     }
 
-    private static Member Member(string hsm) => KmsHsm.Member(hsm) with { RecordForm = Strongroom.Hsm.Membership.Member.NewestForm };
+    private static Member Member(string hsm) => KmsHsm.Member(hsm);
 
     private static SharedRecord TrailDays(int days) => new("shared-settings/kms/trail_days", TestHsm.Bytes($$"""{"json":"{{days}}"}"""));
 

@@ -72,11 +72,5 @@ public sealed class ClosedStartTests
         Assert.Empty(doors("clr-debug-pipe"));
     }
 
-    [Theory]
-    [InlineData("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")]
-    [InlineData("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "64")]
-    public void Variables_of_earlier_launchers_are_accepted(string name, string value) =>
-        Assert.Null(ClosedStart.FindFault(new Hashtable(Clean()) { [name] = value }));
-
     private static Hashtable Clean() => new(ClosedStart.CleanEnvironment().ToDictionary(pair => pair.Key, pair => (object)pair.Value));
 }

@@ -3,6 +3,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.HsmHost.Protocol;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Membership;
@@ -20,6 +22,33 @@ public sealed class PeerClientTests(TestHsm hsm) : IClassFixture<TestHsm>
         var info = await AskAsync(TestHsm.Cluster, await ReadClusterKeyAsync(), Address, Cancel);
 
         Assert.Equal(TestHsm.Hsm, info?.Hsm);
+    }
+
+    [Fact]
+    public async Task Hsm_of_this_version_is_not_too_old() =>
+        Assert.False(await new PeerClient(TestHsm.Cluster, await ReadClusterKeyAsync(), null).IsTooOldAsync(Address, Cancel));
+
+    [Theory]
+    [InlineData("reads format 10", true)]
+    [InlineData("refuses the protocol", true)]
+    [InlineData("reads format 11", false)]
+    [InlineData("is overloaded", false)]
+    [InlineData("is stopped", false)]
+    public async Task Only_an_hsm_that_shows_an_old_program_is_too_old(string behaviour, bool isTooOld)
+    {
+        using var customer = new TestAuthority("customer");
+        using var peer = new FakeHsm(customer) { IsStopped = behaviour == "is stopped" };
+        var readForm = behaviour == "reads format 11" ? 11UL : 10UL;
+        peer.On<GetClusterHealthRequest, GetClusterHealthReply>(_ => new(StoreAway: false, [], [], readForm, WrittenForm: 10));
+        if (behaviour is "refuses the protocol" or "is overloaded")
+        {
+            var code = behaviour == "is overloaded" ? Rv.DeviceMemory : Rv.FunctionNotSupported;
+            peer.On<HelloRequest, HelloReply>(_ => throw new HsmRefusedException("Hello", (ulong)code, behaviour));
+        }
+
+        var client = new PeerClient(TestHsm.Cluster, peer.PublicKey, null);
+
+        Assert.Equal(isTooOld, await client.IsTooOldAsync(new DnsEndPoint("127.0.0.1", peer.EndPoint.Port), Cancel));
     }
 
     [Fact]

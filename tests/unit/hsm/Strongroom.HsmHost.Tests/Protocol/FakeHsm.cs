@@ -112,6 +112,8 @@ internal sealed class FakeHsm : IDisposable
         }
     }
 
+    public byte[] PublicKey => _certificate.PublicKey.ExportSubjectPublicKeyInfo();
+
     public string KeySha256 => ClusterTrust.KeySha256(_certificate);
 
     /// <summary>Whether it closes the connections of clients without a certificate.</summary>
