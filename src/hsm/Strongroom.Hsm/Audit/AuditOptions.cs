@@ -77,7 +77,7 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// <summary>How often a head is signed if there are new events. This also limits what a power loss can lose in <see cref="AuditMode.Kernel"/>.</summary>
     public TimeSpan HeadInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Version of the software, which is logged at each start. Empty: no version is logged, as in earlier releases.</summary>
+    /// <summary>Version of the software, which is logged at each start. Empty: no version is logged.</summary>
     public string Version { get; init; } = "0.0.0";
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;

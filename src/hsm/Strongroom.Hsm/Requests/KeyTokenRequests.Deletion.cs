@@ -18,7 +18,7 @@ public sealed partial class KeyTokenRequests
     /// </summary>
     /// <param name="caller">A KMS server.</param>
     /// <param name="days">The waiting period in days; 0 cancels the deletion.</param>
-    /// <param name="version">Version of the message; null for a server of an earlier release, whose messages have no version.</param>
+    /// <param name="version">Version of the message; null for the functions ScheduleKeyEnd and CancelKeyEnd, which have none.</param>
     public async ValueTask<Outcome> SetDeletionAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
     {
         bool isValidWait = days is 0 or (>= MinWait and <= MaxWait);
@@ -32,7 +32,7 @@ public sealed partial class KeyTokenRequests
         return done;
     }
 
-    /// <summary>Schedules the deletion of a key, for servers of earlier releases. A second call changes nothing.</summary>
+    /// <summary>Schedules the deletion of a key without a version. A second call changes nothing.</summary>
     /// <returns>When the key is deleted.</returns>
     public async ValueTask<Outcome<DateTimeOffset>> ScheduleDeletionAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
     {
@@ -41,7 +41,7 @@ public sealed partial class KeyTokenRequests
         return done.IsOk ? _ring.FindDeletionTime(call.Key) ?? _clock.Wall : done.Cause;
     }
 
-    /// <summary>Cancels the deletion of a key, for servers of earlier releases.</summary>
+    /// <summary>Cancels the deletion of a key without a version.</summary>
     public ValueTask<Outcome> CancelDeletionAsync(CallingInstance caller, KmsCall call, CancellationToken cancel) =>
         SetDeletionAsync(caller, call, days: 0, version: null, cancel);
 

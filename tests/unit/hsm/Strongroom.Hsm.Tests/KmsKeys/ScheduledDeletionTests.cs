@@ -2,6 +2,8 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Store;
+using Strongroom.Store.Commits;
 using static Strongroom.Hsm.Tests.KmsKeys.KmsHsm;
 
 namespace Strongroom.Hsm.Tests.KmsKeys;
@@ -42,5 +44,27 @@ public sealed class ScheduledDeletionTests
         async Task<bool> SetAsync(int days, ulong version) => (await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, call, days, version, Cancel)).IsOk;
 
         Outcome Use() => hsm.Module.KeyTokens.Seal(server.Caller, call, token, default, TestHsm.Bytes("data"), 0, null).WithoutValue();
+    }
+
+    [Fact]
+    public async Task Stored_deletion_and_messages_without_a_version_are_understood()
+    {
+        await using TestHsm hsm = await FoundAsync();
+        TestInstance server = await EnrolAsync(hsm, "kms-1");
+        (KmsCall call, _) = Make(hsm, server);
+        byte[] unordered = RecordCbor.Write(2, 1, writer => writer.WriteInt64(hsm.Clock.Now.AddDays(7).ToUnixTimeSeconds()));
+        await hsm.WriteElsewhereAsync(Change.Put(KmsRecords.PathOfDeletion(call.Key.ToString()), unordered));
+        Assert.Null(await hsm.Module.FindStoreTroubleAsync(Cancel));
+        AssertKnown(isEnding: true, version: 0);
+
+        Assert.True((await hsm.Module.KeyTokens.SetDeletionAsync(server.Caller, call, 0, 2, Cancel)).IsOk);
+        AssertKnown(isEnding: false, version: 2);
+        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, call, 8, Cancel)).Value);
+        Assert.Equal(hsm.Clock.Now.AddDays(8), (await hsm.Module.KeyTokens.ScheduleDeletionAsync(server.Caller, call, 9, Cancel)).Value);
+        Assert.True((await hsm.Module.KeyTokens.CancelDeletionAsync(server.Caller, call, Cancel)).IsOk);
+        AssertKnown(isEnding: false, version: 2);
+
+        void AssertKnown(bool isEnding, ulong version) =>
+            Assert.Equal([(call.Key.ToString(), isEnding, version)], hsm.Module.KeyTokens.ListDeletions(server.Caller, "", 9).Value);
     }
 }
