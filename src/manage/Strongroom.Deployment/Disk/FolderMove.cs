@@ -11,7 +11,7 @@ using Strongroom.Deployment.Machines.Etcd.Configuration;
 namespace Strongroom.Deployment.Disk;
 
 /// <summary>
-/// Corrects the absolute paths in DIR's files after DIR was moved or copied. They are absolute because shells, the PKCS#11 library and earlier releases
+/// Corrects the absolute paths in DIR's files after DIR was moved or copied. They are absolute because shells and the PKCS#11 library
 /// need that. No HSM or server of DIR may be starting. An interrupted correction continues at the next start.
 /// </summary>
 internal sealed partial class FolderMove(Layout layout)

@@ -11,7 +11,7 @@ internal abstract class SharedChoices
 {
     protected abstract string RecordName { get; }
 
-    /// <summary>Null if the choices were made without the record, as in release 0.1. They are then combined with those of the other machines.</summary>
+    /// <summary>Null if the choices were made without the record. They are then combined with those of the other machines.</summary>
     protected abstract SharingMark? Mark { get; }
 
     protected abstract string Json { get; }

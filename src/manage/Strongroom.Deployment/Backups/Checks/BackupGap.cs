@@ -32,7 +32,6 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
         var newHsmKeys = hsms.DefaultIfEmpty().Max(hsm => hsm.Keys); // All HSMs count the keys of the same store.
         return new BackupGap(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + newHsmKeys) { IsCounted = kms.IsCounted && hsms.Any(hsm => hsm.IsCounted) };
 
-        // HSMs before release 0.10 report only new keys, and no other changes.
         async Task<BackupGap> AskHsmAsync(HsmRecord record)
         {
             await using var control = new ControlClient(layout.ControlSocket(record.Id));

@@ -39,10 +39,10 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 
         var description = await writing;
 
-        // HSMs of earlier releases give no proof. The backup still works, but can't show that a disk was rolled back.
+        // A backup without a proof still works, but can't show that a disk was rolled back.
         var proved = await NullIfRefusedAsync(control.ProveBackupAsync(file, cancel));
 
-        // Refused if the HSM runs an earlier release, or if another epoch has just begun.
+        // Refused if another epoch has just begun.
         var signed = proved is null ? null : await NullIfRefusedAsync(control.SignBackupAsync(proved.Value.Proof, cancel));
         return description with
         {
@@ -53,7 +53,6 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
     }
 
     /// <summary>Returns how many keys the HSM could not decrypt during its last backup.</summary>
-    /// <remarks>Before release 0.10, HSMs made no backups with such keys.</remarks>
     public static async Task<ulong> CountUnusableKeysAsync(ControlClient control, CancellationToken cancel)
     {
         for (var attempt = 1; ; attempt++)
@@ -91,7 +90,7 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
             return description;
         }
 
-        // Refused if the HSM runs release 0.1, or has got another root of trust just now. The backup is good anyway.
+        // Refused if the HSM has got another root of trust just now. The backup is good anyway.
         var inspected = await NullIfRefusedAsync(control.InspectBackupAsync(file, cancel));
         return description with { KmsRecords = reply.KmsRecords, KmsSequence = inspected?.KmsSequence };
     }

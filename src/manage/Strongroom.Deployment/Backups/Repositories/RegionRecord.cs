@@ -12,7 +12,7 @@ public sealed record RegionRecord(int Format, string Store)
     /// <summary>The format of a record without <see cref="S3Secret"/>.</summary>
     public const int CurrentFormat = 1;
 
-    /// <summary>The format of a record with <see cref="S3Secret"/>, which release 0.10.0 can't use. Newer formats are refused.</summary>
+    /// <summary>The format of a record with <see cref="S3Secret"/>. Newer formats are refused.</summary>
     public const int FormatWithKey = 2;
 
     /// <summary>The URL of an S3 server that is not Amazon's.</summary>

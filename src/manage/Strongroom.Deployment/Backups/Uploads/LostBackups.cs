@@ -122,7 +122,7 @@ public sealed class LostBackups(Layout layout, string named)
             var (machine, backup) = foreignById.GetValueOrDefault(id);
             var isKnown = foreignById.ContainsKey(id);
 
-            // The other deployment still runs if it has removed the notice or, in earlier releases, made a new backup.
+            // The other deployment still runs if it has removed the notice or made a new backup.
             if (!files.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !machine.IsSilent(request.Asked)))
             {
                 await DropRequestAsync(repository, id, cancel);

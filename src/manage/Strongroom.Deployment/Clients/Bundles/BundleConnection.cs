@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using Strongroom.Client;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Bundles;
@@ -37,20 +36,6 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
 
     private static bool HasKey(GetClusterTrustReply answer, string key) => answer.Key.Equals(key, StringComparison.OrdinalIgnoreCase);
 
-    private static async Task<GetClusterTrustReply> GetTrustOfAnyReleaseAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
-    {
-        try
-        {
-            return await client.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(new(), cancel);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            // HSMs of earlier releases can only list the HSMs, so the bundle's keys and CA stay.
-            var list = await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel);
-            return new(bundle.ClusterKey, bundle.NextClusterKey ?? "", bundle.ClusterCa, list.Hsms);
-        }
-    }
-
     internal Bundle Apply(Bundle bundle, GetClusterTrustReply answer)
     {
         var endPoints = Array.ConvertAll(answer.Hsms, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
@@ -62,7 +47,7 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
             ClusterKey = answer.Key,
             NextClusterKey = answer.NextKey is "" ? null : answer.NextKey,
 
-            // Keep any CA that follows the cluster's own. Libraries before 0.10.0 need the next CA appended there.
+            // Keep any CA that follows the cluster's own. An operator may have appended the next CA.
             ClusterCa = bundle.ClusterCa.StartsWith(answer.TrustAnchor.Trim(), StringComparison.Ordinal) ? bundle.ClusterCa : answer.TrustAnchor,
             Hsms = [.. (reachable is [] ? endPoints : reachable).Select(endPoint => endPoint.ToString())],
         };
@@ -115,7 +100,7 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
     {
         try
         {
-            return await GetTrustOfAnyReleaseAsync(client, bundle, cancel);
+            return await client.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(new(), cancel);
         }
         catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
         {

@@ -41,7 +41,7 @@ public static class BundleInstallation
 
         // Application is set only if there is no crypto-user. Such an application need not reach the HSMs.
         var bundle = given.Application is null
-            ? await connection.UseAsync(expected, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel)
+            ? await connection.UseAsync(expected, client => LoginAsync(client, given, cancel), cancel)
             : expected;
         var trusted = bundle with
         {
@@ -86,7 +86,7 @@ public static class BundleInstallation
     }
 
     // In an unattended login, repeats of a stale password count as one wrong guess. So a daily `connect` locks nobody.
-    private static async Task LoginAsync(HsmClient client, Bundle bundle, UserType type, CancellationToken cancel)
+    private static async Task LoginAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
     {
         if (bundle.Pin?.Split(':', 2) is not [var user, var password])
         {
@@ -95,12 +95,7 @@ public static class BundleInstallation
 
         try
         {
-            await client.LoginAsync(type, user, Encoding.UTF8.GetBytes(password), cancel);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid && type != UserType.User)
-        {
-            // HSMs before 0.8.0 don't know the user type for unattended logins.
-            await LoginAsync(client, bundle, UserType.User, cancel);
+            await client.LoginAsync(UserType.UnattendedUser, user, Encoding.UTF8.GetBytes(password), cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
         {

@@ -5,7 +5,6 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Maintenance;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Credentials;
@@ -19,19 +18,12 @@ public sealed class AppDescription(Layout layout)
     {
         List<WireUserKey> keys = [];
         DescribeUserReply page;
-        try
+        do
         {
-            do
-            {
-                var lastKey = keys.LastOrDefault().Key; // 0 for the first page.
-                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, lastKey, NewOwner: ""), cancel);
-                keys.AddRange(page.Keys);
-            } while (page.More);
-        }
-        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
-        {
-            throw new RefusalException("The HSM runs an earlier release, which can't list a user's keys. Run:", "strongroom upgrade", refused);
-        }
+            var lastKey = keys.LastOrDefault().Key; // 0 for the first page.
+            page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, lastKey, NewOwner: ""), cancel);
+            keys.AddRange(page.Keys);
+        } while (page.More);
 
         return page with
         {
@@ -97,11 +89,6 @@ public sealed class AppDescription(Layout layout)
     public async Task<UserReport> AskKmsAsync(UserRequest request, CancellationToken cancel)
     {
         var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = request }, cancel);
-        if (report is { User: null, Failure: null })
-        {
-            throw new RefusalException("This machine's KMS runs an earlier release.", OwnCommand.In(layout, "upgrade"));
-        }
-
         var cause = report?.Failure?.TrimEnd('.') ?? "its server does not answer";
         return report?.User
             ?? throw new RefusalException($"This machine's KMS does not serve: {cause}.", $"Use another machine, or run:\n{OwnCommand.In(layout, "status")}");
@@ -138,7 +125,7 @@ public sealed class AppDescription(Layout layout)
         var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindAliases = $"alias/{name}" }, cancel);
         if (report?.Aliases is not { } aliases)
         {
-            var cause = report is null ? "its server does not answer" : report.Failure?.TrimEnd('.') ?? "it runs an earlier release";
+            var cause = report is null ? "its server does not answer" : report.Failure?.TrimEnd('.') ?? "it runs 0.11.0";
             throw new RefusalException(
                 $"{name} was not created, because this machine's KMS can't tell whether it has keys for that name: {cause}.",
                 "Repeat the command when the KMS serves and is upgraded. If the application may use any such keys, add --adopt-keys."

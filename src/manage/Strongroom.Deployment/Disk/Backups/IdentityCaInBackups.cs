@@ -6,7 +6,6 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <summary>Backups with settings also contain the <see cref="IdentityCaId"/>, so that a restore from a file notices other CAs before the acceptance.</summary>
 internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster)
 {
-    // Earlier releases discard the files of this folder that they don't know.
     private const string NameInBackup = $"{RepositoriesInBackups.Folder}/identity-ca";
 
     /// <summary>Returns null if the backup has no id, or if its settings are already installed.</summary>

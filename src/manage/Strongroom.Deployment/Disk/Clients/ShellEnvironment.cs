@@ -82,7 +82,7 @@ public static class ShellEnvironment
         Array.Find(lines, line => line.StartsWith(prefix, StringComparison.Ordinal)) is { } match ? Unquote(match[prefix.Length..]) : null;
 
     /// <summary>Updates the paths of DIR and the programs in DIR/env and DIR/client/env, if DIR/env exists.</summary>
-    /// <remarks>Also adds the lines that files of earlier releases lack. Everything else stays.</remarks>
+    /// <remarks>Also adds the lines that unset another deployment's variables, if they are missing. Everything else stays.</remarks>
     internal static void WritePaths(Layout layout)
     {
         if (FindRoot(layout) is null)
@@ -141,7 +141,7 @@ public static class ShellEnvironment
 
     private static string Unquote(string word) => word.StartsWith('\'') ? word[1..^1].Replace("'\\''", "'", StringComparison.Ordinal) : word;
 
-    // The lines of DIR/env that contain absolute paths. Begins is the line's prefix, which is the same in all releases.
+    // The lines of DIR/env that contain absolute paths. Begins is the line's prefix.
     private static (string Begins, string Line)[] PathLines(Layout layout) =>
         [
             ("# Written by strongroom", TitleLine(layout)),

@@ -2,7 +2,7 @@ namespace Strongroom.Deployment.Disk.Hsms;
 
 /// <summary>
 /// A command that marks its new HSM until it has printed its result. A repeated run finds the mark, and continues
-/// with that HSM. The mark is an empty file in the HSM's folder, which earlier releases ignore.
+/// with that HSM. The mark is an empty file in the HSM's folder.
 /// </summary>
 public enum UnfinishedCommand
 {

@@ -33,7 +33,7 @@ public sealed class KmsMaintenance(Layout layout, TimeProvider time)
             }
         }
 
-        throw new RefusalException("The servers of this machine do not answer, or still run an earlier release.", OwnCommand.In(layout, "up"));
+        throw new RefusalException("The servers of this machine do not answer.", OwnCommand.In(layout, "up"));
     }
 
     public Task<MaintenanceReport> ReadAsync(CancellationToken cancel) => AskAsync(new(), cancel);

@@ -5,7 +5,6 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Kms.Maintenance;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 
@@ -168,27 +167,9 @@ public sealed class KmsRotation(
         _epoch = (await ReadRotationAsync(cancel)).Wanted;
     }
 
-    private async Task<GetKmsRotationReply> ReadRotationAsync(CancellationToken cancel)
-    {
-        try
-        {
-            return await admin.CallAsync<GetKmsRotationRequest, GetKmsRotationReply>(new(), cancel);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            throw new RefusalException("An HSM runs a program that can't replace the KMS's metadata key.", "Upgrade every HSM and KMS server first.", refusal);
-        }
-    }
+    private async Task<GetKmsRotationReply> ReadRotationAsync(CancellationToken cancel) =>
+        await admin.CallAsync<GetKmsRotationRequest, GetKmsRotationReply>(new(), cancel);
 
-    private async Task<WirePendingRequest[]> ListRequestsAsync(CancellationToken cancel)
-    {
-        try
-        {
-            return (await admin.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            return []; // An HSM of an earlier release has no approval requests.
-        }
-    }
+    private async Task<WirePendingRequest[]> ListRequestsAsync(CancellationToken cancel) =>
+        (await admin.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
 }

@@ -2,7 +2,6 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Servers.Kms;
@@ -15,11 +14,9 @@ namespace Strongroom.Deployment.Servers.Kms;
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
 public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<ApprovedChange, Func<Task>, Task> approve, IProgress<ProgressReport> progress)
 {
-    private const ulong NoWantedEpoch = 0;
-
     public async Task RunAsync(string server, CancellationToken cancel)
     {
-        var epochBefore = NoWantedEpoch;
+        var epochBefore = 0UL;
         await approve(new(ApprovedOperation.WithdrawKmsServer, server), async () =>
         {
             epochBefore = await ReadWantedEpochAsync(cancel);
@@ -42,16 +39,7 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
         progress.Command(OwnCommand.In(layout, "kms rotate"));
     }
 
-    // Returns the epoch of the newest metadata key that the HSMs have requested. Earlier releases request none.
-    private async Task<ulong> ReadWantedEpochAsync(CancellationToken cancel)
-    {
-        try
-        {
-            return (await admin.CallAsync<GetKmsRotationRequest, GetKmsRotationReply>(new(), cancel)).Wanted;
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
-        {
-            return NoWantedEpoch;
-        }
-    }
+    // Returns the epoch of the newest metadata key that the HSMs have requested.
+    private async Task<ulong> ReadWantedEpochAsync(CancellationToken cancel) =>
+        (await admin.CallAsync<GetKmsRotationRequest, GetKmsRotationReply>(new(), cancel)).Wanted;
 }

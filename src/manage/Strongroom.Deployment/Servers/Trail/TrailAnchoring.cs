@@ -4,7 +4,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
-using Strongroom.Pkcs11;
 using Strongroom.Trail;
 using Strongroom.Wire;
 
@@ -147,8 +146,7 @@ internal sealed class TrailAnchoring(Layout layout)
             }
             catch (HsmRefusedException refused)
             {
-                var isEarlierRelease = refused.Rv == Ckr.FunctionNotSupported;
-                causes.Add(isEarlierRelease ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm}: {refused.Cause}");
+                causes.Add($"{hsm.Hsm}: {refused.Cause}");
             }
             catch (Exception failed) when (failed is HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
             {

@@ -84,7 +84,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         return token;
     }
 
-    /// <summary>Deletes all tokens with this name. In release 0.1, each machine could have one.</summary>
+    /// <summary>Deletes all tokens with this name. Several machines may each have imported one.</summary>
     public void DeleteToken(string name) =>
         Change(all =>
             all.All(VaultToken.Kind).Any(token => token.Name == name)

@@ -130,7 +130,7 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         return changed.Keys.Length > 0 ? changed : throw new RefusalException("A key store needs a key: --hsm-key LABEL.");
     }
 
-    // There are several only if machines of release 0.1 each had a key store at this path.
+    // There are several only if several machines have each imported a key store at this path.
     private static XksStore[] StoresAt(RecordSet all, string path) => [.. all.All(XksStore.Kind).Where(store => store.Path == path)];
 
     private void Change(string path, Func<RecordSet, XksStore[], RecordSet> change)

@@ -73,7 +73,7 @@ public sealed class ProductionSetup(
             Ensure("write the files for clients", WriteClientFilesAsync, id: "client-files"),
             // The first backup can't copy the KMS's records while the KMS creates them.
             Ensure("wait for the servers", cancel => new Readiness(Layout, time).StartAsync(cancel), id: "await-servers"),
-            // Only a development cluster, or one of an earlier release, can lack them.
+            // Only a development cluster, or one that 0.11.0 began to set up, can lack them.
             Ensure("turn the chosen protections on", EnableProtectionsAsync, id: "protect"),
         ];
 

@@ -4,7 +4,6 @@ using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Reading;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Servers.Trail.Remote;
@@ -69,7 +68,7 @@ public sealed class ReaderAnswers
         }
         catch (HsmRefusedException refused)
         {
-            return refused.Rv == Ckr.FunctionNotSupported ? "this machine's HSM runs an earlier release" : refused.Cause;
+            return refused.Cause;
         }
         catch (HsmUnreachableException)
         {

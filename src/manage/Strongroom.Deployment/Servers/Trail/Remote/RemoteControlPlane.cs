@@ -78,6 +78,6 @@ public sealed class RemoteControlPlane : IControlPlane, IDisposable
             return string.Concat(text.Take(MaxCause)).TrimEnd('.');
         }
 
-        return $"HTTP status {(int)response.StatusCode}. Its servers may run an earlier release";
+        return $"HTTP status {(int)response.StatusCode}";
     }
 }

@@ -74,11 +74,11 @@ public sealed class ClusterBackupTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Backup_succeeds_when_an_earlier_release_can_neither_prove_nor_inspect_it()
+    public async Task Backup_succeeds_when_the_HSM_refuses_to_prove_and_inspect_it()
     {
         SupervisedHsms.AddKms(_site.Layout);
-        _hsm.Refuse(Function.ProveBackup, Ckr.FunctionNotSupported, "unknown function");
-        _hsm.Refuse(Function.InspectBackup, Ckr.FunctionNotSupported, "unknown function");
+        _hsm.Refuse(Function.ProveBackup, Ckr.FunctionRejected, "not now");
+        _hsm.Refuse(Function.InspectBackup, Ckr.FunctionRejected, "not now");
 
         Assert.True(await WriteAsync(withKms: true) is { KmsRecords: 5, KmsSequence: null, Proof: null });
     }

@@ -99,11 +99,14 @@ public sealed class BundleConnectionTests(TestHsm hsm)
     }
 
     [Fact]
-    public async Task Earlier_release_gives_only_its_HSMs_and_an_answer_for_another_key_is_refused()
+    public async Task Answer_gives_the_HSMs_and_is_refused_for_another_key()
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var site = new ScriptedServingHsm();
-        site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply([new(site.Hsm.Name, $"{site.EndPoint.Address}", 2223, "a")]));
+        site.Hsm.On(
+            (GetClusterTrustRequest _) =>
+                new GetClusterTrustReply(ScriptedServingHsm.Key, OtherKey, "CA", [new(site.Hsm.Name, $"{site.EndPoint.Address}", 2223, "a")])
+        );
         var bundle = new Bundle(1, MachineFolder.ClusterName, ScriptedServingHsm.Key, "CA", []) { NextClusterKey = OtherKey };
         var connection = new BundleConnection(site.EndPoint.Address, null, null);
 

@@ -61,12 +61,12 @@ public sealed class BundleInstallationTests : IDisposable
         site.Hsm.On<LoginRequest, LoginReply>(asked =>
         {
             site.Note($"{(UserType)asked.UserType} {Encoding.UTF8.GetString(asked.Pin.Span)}");
-            throw new HsmRefusedException("", asked.UserType == (ulong)UserType.User ? Ckr.PinIncorrect : Ckr.UserTypeInvalid, "refused");
+            throw new HsmRefusedException("", Ckr.PinIncorrect, "refused");
         });
         var anonymous = new Bundle(1, MachineFolder.ClusterName, ScriptedServingHsm.Key, Pem("a"), [$"{site.EndPoint}"]);
 
         Assert.Equal("The bundle is stale: the cluster refuses its password for web.", await RefusalOfAsync(anonymous with { Pin = "web:a:b" }));
-        Assert.Equal("UnattendedUser web:a:b; User web:a:b", site.Calls);
+        Assert.Equal("UnattendedUser web:a:b", site.Calls);
         Assert.Equal(BundleInstallation.NewCredentialsAdvice, _remedy);
 
         File.WriteAllText(_layout.EnvironmentFile, "");

@@ -13,14 +13,12 @@ public sealed class AppDescriptionTests : ApplicationSite
     private AppDescription Description => new(Site.Layout);
 
     [Fact]
-    public async Task Keys_are_read_page_by_page_from_an_HSM_that_can_list_them()
+    public async Task Keys_are_read_page_by_page()
     {
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => AppDescription.AskHsmAsync(Site.Admin, "shop", Cancel));
         Site.Hsm.On((DescribeUserRequest request) => new DescribeUserReply(0, 0, 3, [new(request.After + 2, default, request.Name, 0)], request.After < 4, []));
 
         var details = await AppDescription.AskHsmAsync(Site.Admin, "shop", Cancel);
 
-        Assert.Equal("strongroom upgrade", refusal.Remedy);
         Assert.Equal("shop2 shop4 shop6", string.Join(' ', details.Keys.Select(key => $"{key.Owner}{key.Key}")));
     }
 
@@ -115,7 +113,7 @@ public sealed class AppDescriptionTests : ApplicationSite
     }
 
     [Theory]
-    [InlineData(null, "it runs an earlier release.")]
+    [InlineData(null, "it runs 0.11.0.")]
     [InlineData("it is starting.", "it is starting.")]
     public async Task Name_is_refused_if_the_KMS_cannot_look_for_its_keys(string? failure, string cause)
     {
@@ -124,26 +122,15 @@ public sealed class AppDescriptionTests : ApplicationSite
         Assert.EndsWith(cause, (await Assert.ThrowsAsync<RefusalException>(() => Description.RequireNoKeysAsync("shop", Cancel))).Message);
     }
 
-    [Theory]
-    [InlineData(null, "This machine's KMS runs an earlier release.")]
-    [InlineData("it is starting.", "This machine's KMS does not serve: it is starting.")]
-    public async Task KMS_without_a_report_is_refused_with_its_cause(string? failure, string message)
+    [Fact]
+    public async Task KMS_without_a_report_is_refused_with_its_cause_and_the_next_command()
     {
-        Kms.Answer = ScriptedKms.EmptyReport with { Failure = failure };
-
-        Assert.Equal(message, (await Assert.ThrowsAsync<RefusalException>(() => Description.AskKmsAsync(new("id"), Cancel))).Message);
-    }
-
-    [Theory]
-    [InlineData(null, " upgrade --dir ")]
-    [InlineData("it is starting.", " status --dir ")]
-    public async Task KMS_without_a_report_is_refused_with_the_next_command(string? failure, string command)
-    {
-        Kms.Answer = ScriptedKms.EmptyReport with { Failure = failure };
+        Kms.Answer = ScriptedKms.EmptyReport with { Failure = "it is starting." };
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => Description.AskKmsAsync(new("id"), Cancel));
 
-        Assert.Contains(command, refusal.Remedy);
+        Assert.Equal("This machine's KMS does not serve: it is starting.", refusal.Message);
+        Assert.Contains(" status --dir ", refusal.Remedy);
     }
 
     [Fact]

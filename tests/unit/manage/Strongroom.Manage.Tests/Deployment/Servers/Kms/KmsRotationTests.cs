@@ -66,20 +66,15 @@ public sealed class KmsRotationTests
     }
 
     [Fact]
-    public async Task Run_refuses_a_withdrawn_server_and_an_earlier_release_before_any_approval()
+    public async Task Run_refuses_a_withdrawn_server_before_any_approval()
     {
         await using var kms = new RotatingKms();
         kms.Enrolled[0] = kms.Enrolled[0] with { Name = "kms-b" };
 
         var withdrawn = await Assert.ThrowsAsync<RefusalException>(() => kms.Rotation.RunAsync(Cancel));
-        kms.Site.Hsm.Refuse(Function.GetKmsRotation, Ckr.FunctionNotSupported, "unknown function");
-        var earlier = await Assert.ThrowsAsync<RefusalException>(() => kms.Rotation.RunAsync(Cancel));
-        var unscheduled = await Assert.ThrowsAsync<RefusalException>(() => kms.Rotation.ScheduleAsync(30, Cancel));
 
         Assert.StartsWith($"kms-a is not enrolled in {TestHsm.Cluster}.", withdrawn.Message, StringComparison.Ordinal);
         Assert.Equal(OwnCommand.In(kms.Machine.Layout, "kms enable", "--cluster", TestHsm.Cluster), withdrawn.Remedy);
-        Assert.Equal("Upgrade every HSM and KMS server first.", earlier.Remedy);
-        Assert.Equal(earlier.Message, unscheduled.Message);
         Assert.Empty(kms.Site.Calls);
     }
 
@@ -199,7 +194,7 @@ public sealed class KmsRotationTests
     [Theory]
     [InlineData(Function.GetKmsRotation)]
     [InlineData(Function.ListRequests)]
-    public async Task Run_does_not_take_another_refusal_for_an_earlier_release(Function function)
+    public async Task Run_ends_when_the_HSM_refuses(Function function)
     {
         await using var kms = new RotatingKms();
         kms.Site.Hsm.Refuse(function, Ckr.FunctionRejected, "not now");
@@ -220,6 +215,7 @@ public sealed class KmsRotationTests
             Enrolled.Add(new("kms-a", Files.PrepareIdentity()));
             Site.Hsm.On((ListKmsServersRequest _) => new ListKmsServersReply([.. Enrolled]));
             Site.Hsm.On((GetKmsRotationRequest _) => State);
+            Site.Hsm.On((ListRequestsRequest _) => new ListRequestsReply([]));
             Site.Hsm.On<RotateKmsKeyRequest, RotateKmsKeyReply>(asked =>
             {
                 Site.Note($"rotate {asked.Name}");

@@ -2,7 +2,6 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Manage.Tests.Deployment.Clusters;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Kms;
@@ -10,10 +9,9 @@ namespace Strongroom.Manage.Tests.Deployment.Servers.Kms;
 public sealed class KmsServerWithdrawalTests
 {
     [Theory]
-    [InlineData(3UL, false, false)]
-    [InlineData(2UL, false, true)]
-    [InlineData(2UL, true, true)]
-    public async Task Rotation_is_advised_only_when_the_HSM_has_ordered_none(ulong after, bool isOld, bool isAdvised)
+    [InlineData(3UL, false)]
+    [InlineData(2UL, true)]
+    public async Task Rotation_is_advised_only_when_the_HSM_has_ordered_none(ulong after, bool isAdvised)
     {
         await using var site = new ScriptedServingHsm();
         var ordered = 1UL;
@@ -26,10 +24,6 @@ public sealed class KmsServerWithdrawalTests
             ordered = after;
             return new();
         });
-        if (isOld)
-        {
-            site.Hsm.Refuse(Function.GetKmsRotation, Ckr.FunctionNotSupported, "unknown function");
-        }
 
         var withdrawal = new KmsServerWithdrawal(site.Layout, site.Admin, site.ApproveAsync, site.Folder);
         await withdrawal.RunAsync("kms-b", TestContext.Current.CancellationToken);

@@ -73,7 +73,7 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
 
         Assert.Null(await anchoring.ListAnchorsAsync(Cancel));
 
-        Assert.Equal($"{hsms[0].Name} runs an earlier release; {hsms[1].Name} does not answer; {hsms[2].Name}: it is sealed", anchoring.Cause);
+        Assert.Equal($"{hsms[0].Name}: unknown function; {hsms[1].Name} does not answer; {hsms[2].Name}: it is sealed", anchoring.Cause);
 
         hsms[2].On<ListTrailsRequest, ListTrailsReply>(_ => throw new HsmRefusedException("", Ckr.DeviceError, "the store fails"));
         Assert.Null(await anchoring.ListAnchorsAsync(Cancel));

@@ -32,7 +32,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
     public async Task Gap_of_a_removed_machine_has_the_anchor_and_the_departure_that_the_HSM_reports()
     {
         var hsm = _machine.Add();
-        Assert.Equal($"{hsm.Name} runs an earlier release", (await DeploymentLogs.FetchAsync(_machine.Layout, TimeSpan.Zero, _clock, Cancel)).Unanchored);
+        Assert.Equal($"{hsm.Name}: unknown function", (await DeploymentLogs.FetchAsync(_machine.Layout, TimeSpan.Zero, _clock, Cancel)).Unanchored);
         var left = _clock.Now.AddHours(1);
         var anchor = new WireTrailAnchor("trail-b", "b", "hsm-b", false, 5, (ulong)_clock.Now.ToUnixTimeSeconds(), new byte[32]);
         hsm.On<ListTrailsRequest, ListTrailsReply>(_ => new("", [anchor]));
@@ -188,7 +188,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
         var logs = await DeploymentLogs.FetchAsync(_machine.Layout, TimeSpan.Zero, _clock, Cancel);
 
         var gap = Assert.Single(logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, Retention));
-        Assert.EndsWith($"may be missing: {hsm.Name} runs an earlier release.", gap.Text, StringComparison.Ordinal);
+        Assert.EndsWith($"may be missing: {hsm.Name}: unknown function.", gap.Text, StringComparison.Ordinal);
     }
 
     [Fact]

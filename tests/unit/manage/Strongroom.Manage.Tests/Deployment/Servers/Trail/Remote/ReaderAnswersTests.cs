@@ -34,7 +34,7 @@ public sealed class ReaderAnswersTests
         var answers = new ReaderAnswers(machine.Layout, (query, _) => Task.FromResult(JsonSerializer.SerializeToElement(query.Cluster)));
         var input = JsonSerializer.Serialize(new EvidenceQuery(MachineFolder.ClusterName, null, default, false), ReaderQuestions.CollectEvidence.Input);
         var question = new SignedQuestion("CollectEvidence", input, new byte[32], [1], new byte[64]);
-        Assert.Equal("this machine's HSM runs an earlier release", (await Assert.ThrowsAsync<AwsException>(AskAsync)).Message);
+        Assert.Equal("unknown function", (await Assert.ThrowsAsync<AwsException>(AskAsync)).Message);
         List<string> asked = [];
         machine
             .Add()

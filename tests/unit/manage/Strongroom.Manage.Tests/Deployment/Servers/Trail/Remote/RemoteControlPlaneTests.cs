@@ -45,7 +45,7 @@ public sealed class RemoteControlPlaneTests(TestHsm hsm)
         [
             (3, 403, "text/plain", "Not an auditor.", "refused: Not an auditor."),
             (0, 500, "text/plain", new string('x', 1001), $"refused: {new string('x', 1000)}."),
-            (0, 404, "text/html", "a page", "refused: HTTP status 404. Its servers may run an earlier release."),
+            (0, 404, "text/html", "a page", "refused: HTTP status 404."),
             (0, 200, "application/json", "null", "gave no answer: it is null."),
         ];
 
