@@ -40,6 +40,7 @@ internal static class CommandRun
             }
 
             DeploymentOwner.RequireReadableForReport(parsed);
+            await DirectoryOpening.MigrateAsync(parsed, cancel);
             using var commandLog = CommandLog.Begin(parsed);
             var code = 1;
             try

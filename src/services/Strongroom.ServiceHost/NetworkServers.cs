@@ -61,7 +61,7 @@ internal sealed class NetworkServers : IDisposable
         var calls = new CallCounters();
         var files = new EndpointFiles(layout);
         _loops = new WatchedLoops(_log, TimeProvider.System);
-        _callLog = new CallLog(new TrailFolders(layout).Prepare, time);
+        _callLog = new CallLog(() => new TrailFolders(layout).LocalLog, time);
         kms.Calls = _callLog;
         _trail = new TrailService(layout, _callLog, control, loggers.CreateLogger("trail"), time);
         _endpoint = new EndpointService(layout, control, [kms], loggers, time, calls)

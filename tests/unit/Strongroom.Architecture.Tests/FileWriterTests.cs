@@ -18,7 +18,7 @@ public sealed partial class FileWriterTests
         "AccessKeyUses ChangeLock ChildLog ChildStarts FileLog InstalledPrograms PidFile TrailExcerpt TrailKeeping ForwardingFiles ReceiverJob Journal LogCopy TrailCertificates TrailLog",
         "AuditReceiptFile CommandEvents TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
-        "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
+        "FirstReleaseFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
         "ScopeFile ApiRecordFile MergeFiles PriceList WholeFileSetting",
         // This machine's copies of the store, and what it knows of a fork.
         "MemberData MemberVolume MachineNotes SyncProbe SideBackupFiles Withdrawals SeenKmsServers",

@@ -157,8 +157,8 @@ public sealed partial class FolderOrderTests
         from root in new[] { Path.Combine(Repository.Folder, "src", project) }
         from path in Directory.EnumerateFiles(root, "*.cs", SearchOption.AllDirectories)
         let folder = Path.GetRelativePath(root, Path.GetDirectoryName(path)!)
-        // These two store the types of all other folders. ManagementTests and UpgradeTests have their rules.
-        where folder.Split('/')[0] is not ("Disk" or "Upgrades")
+        // These two store the types of all other folders. ManagementTests has their rules.
+        where project == Module || folder.Split('/')[0] is not ("Disk" or "Migrations")
         select (path, project == Module ? folder.Split('/')[0] : folder);
 
     // Removes comments and strings, because their words are not type names.

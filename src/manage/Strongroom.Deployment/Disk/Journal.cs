@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Deployment.Procedures;
-using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Disk;
 
@@ -23,8 +22,7 @@ public sealed class Journal(Layout layout)
                 throw new JsonException($"it does not have format {JournalRecord.CurrentFormat}");
             }
 
-            var entries = record.Procedures.Select(EarlierReleases.WithStepId);
-            return [.. entries.UnionBy(new EarlierReleases(layout).ReadProcedures(), entry => (entry.Command, entry.Cluster))];
+            return record.Procedures;
         }
         catch (FileNotFoundException)
         {
@@ -67,8 +65,6 @@ public sealed class Journal(Layout layout)
         {
             PrivateFile.WriteJson(_file, new(JournalRecord.CurrentFormat, entries), JournalJson.Default.JournalRecord);
         }
-
-        new EarlierReleases(layout).ForgetProcedures();
     }
 
     internal void End(string command, string cluster)

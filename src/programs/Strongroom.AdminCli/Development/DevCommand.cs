@@ -3,6 +3,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Migrations;
 using Strongroom.Deployment.Processes;
 using Strongroom.Migration.Seeds;
 using Strongroom.ServiceHost.Development;
@@ -167,6 +168,7 @@ internal static class DevCommand
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
         using var folder = OpenFolder(parsed);
+        await DirectoryMigrations.RunAsync(folder.Layout, CancellationToken.None);
         if (seed is not null && DeploymentFile.Read(folder.Layout).Hsms is not [])
         {
             await Console.Error.WriteLineAsync($"{Seed.KeepsExisting} To apply the whole seed, add --reset.");

@@ -34,8 +34,6 @@ public sealed class DeploymentRecords(string folder)
     /// <summary>Null if no KMS can be reached from this process.</summary>
     public IRecordKeeper? Keeper { get; set; }
 
-    public IEarlierFiles? Earlier { get; init; }
-
     /// <summary>Whether a KMS has the records. Then a missing file is a lost copy, and not a new deployment.</summary>
     public Func<bool> HasKms { get; init; } = () => false;
 
@@ -131,16 +129,9 @@ public sealed class DeploymentRecords(string folder)
         using var held = _file.Lock();
         lock (_lock)
         {
-            var stored = _file.Read();
-            var ofEarlierRelease = stored is null ? Earlier?.Read() : null;
-            var before = stored ?? ofEarlierRelease ?? RecordsIfNoFile;
+            var before = _file.Read() ?? RecordsIfNoFile;
             var after = change(before);
-            if (ofEarlierRelease is not null)
-            {
-                Earlier!.RequireUnused();
-            }
-
-            if (after != before || ofEarlierRelease is not null)
+            if (after != before)
             {
                 _file.Write(after with { Version = before.Version + 1 });
             }
@@ -172,7 +163,7 @@ public sealed class DeploymentRecords(string folder)
         lock (_lock)
         {
             var now = Environment.TickCount64;
-            var local = _file.Read() ?? Earlier?.Read() ?? RecordsIfNoFile;
+            var local = _file.Read() ?? RecordsIfNoFile;
             var current = _last is { } last && ReferenceEquals(last.Local, local) ? last.Current : local.WithQueue();
             return _last = new Snapshot(local, current, now);
         }

@@ -1,6 +1,5 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.Upgrades;
 
 namespace Strongroom.Kms.Machines;
 

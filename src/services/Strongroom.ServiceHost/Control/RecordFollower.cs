@@ -4,7 +4,6 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 using Strongroom.Kms.Machines;
 
@@ -17,7 +16,6 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
-    private readonly EarlierReleases _earlier = new(layout);
     private LocalRecords? _followed;
 
     public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, FollowAsync, stop);
@@ -42,14 +40,8 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
     private LocalRecords UpdateFilesAndVersion()
     {
         var local = _records.Local;
-        if (local.Version == 0 && local.Committed.Folders.Any())
-        {
-            local = _records.Update(unchanged => unchanged); // Converts the files of an earlier release.
-        }
-
         new EndpointSetup(layout, time).SyncWithRecords();
         var kms = new KmsFiles(layout).Read();
-        _earlier.RetireIfImported(local, hasKms: kms is not null);
         if (kms is not null && local is { Revision: > 0, Home: RecordHome.SharedKms, IsWithdrawn: false })
         {
             var version = new ServerVersion(kms.Server, InstalledPrograms.Version);

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Logins;
@@ -29,9 +29,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     private static readonly Login UnknownUserLogin = new(UserId: "", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
 
-    private static readonly RecordKind<Login> Logins = new(EarlierReleases.ConsoleLogins, ConsoleJson.Default.Login, login =>
-        $"{login.UserId}/{login.Machine}"
-    );
+    private static readonly RecordKind<Login> Logins = new(ConsoleAccess.RecordFolder, ConsoleJson.Default.Login, login => $"{login.UserId}/{login.Machine}");
 
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
 

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Migrations;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Store;
@@ -190,6 +191,7 @@ public sealed class KmsInBackups(Layout layout)
             );
         }
 
+        DirectoryMigrations.RunOnRestored(layout);
         _waiting.BeginMove();
         if (LacksServer)
         {

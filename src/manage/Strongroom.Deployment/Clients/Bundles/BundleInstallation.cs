@@ -40,9 +40,7 @@ public static class BundleInstallation
         var expected = newer is null ? ClientHistory.Apply(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
 
         // Application is set only if there is no crypto-user. Such an application need not reach the HSMs.
-        var bundle = given.Application is null
-            ? await connection.UseAsync(expected, client => LoginAsync(client, given, cancel), cancel)
-            : expected;
+        var bundle = given.Application is null ? await connection.UseAsync(expected, client => LoginAsync(client, given, cancel), cancel) : expected;
         var trusted = bundle with
         {
             ClusterCa = TrustedCas.Merge(folder.FindAuthority(), installed?.ClusterCa, bundle.ClusterCa, isRepair: true),

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Clients.Credentials;
 
@@ -10,7 +9,10 @@ public static class ConsoleAccess
 {
     private const string Prefix = "revoked-user-";
 
-    private static readonly RecordKind<Password> Passwords = new(EarlierReleases.ConsoleLogins, ConsoleAccessJson.Default.Password, password =>
+    /// <summary>The kind of the records of the console's passwords.</summary>
+    public const string RecordFolder = "console-logins";
+
+    private static readonly RecordKind<Password> Passwords = new(RecordFolder, ConsoleAccessJson.Default.Password, password =>
         $"{password.UserId}/{password.Machine}"
     );
 

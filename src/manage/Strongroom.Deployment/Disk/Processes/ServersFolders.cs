@@ -1,12 +1,10 @@
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.XksServing;
-using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Disk.Processes;
 
@@ -42,7 +40,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         }
 
         ShellEnvironment.UseProtectedEndpointFile(layout);
-        Share(CreateIfMissing(_trail.Prepare()), canWrite: true);
+        Share(CreateIfMissing(_trail.LocalLog), canWrite: true);
         ShareNewFolders();
     }
 
@@ -51,19 +49,15 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     {
         CreateIfMissing(_trail.Commands);
         var existing = ListSharedFolders(layout).Where(Directory.Exists);
-        foreach (var folder in existing.Where(folder => folder != _trail.WriteFolder))
+        foreach (var folder in existing.Where(folder => folder != _trail.LocalLog))
         {
-            var isReady = folder != _endpoint.Folder || TryPrepareRecords();
-            if (isReady)
-            {
-                Share(folder, canWrite: true);
-            }
+            Share(folder, canWrite: true);
         }
 
         // The trail is shared only once, because it has many files, and only the servers add new ones.
-        if (!SharedFolder.IsShared(_trail.WriteFolder))
+        if (!SharedFolder.IsShared(_trail.LocalLog))
         {
-            Share(CreateIfMissing(_trail.WriteFolder), canWrite: true);
+            Share(CreateIfMissing(_trail.LocalLog), canWrite: true);
         }
     }
 
@@ -115,7 +109,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     // The folders are shared in this order. The endpoint starts serving once its folder is shared, and needs the KMS's.
     private static string[] ListSharedFolders(Layout layout) =>
         [
-            new TrailFolders(layout).WriteFolder,
+            new TrailFolders(layout).LocalLog,
             new TrailFolders(layout).Commands,
             new KmsFiles(layout).Folder,
             XksSetup.FolderOf(layout),
@@ -157,27 +151,6 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         }
     }
 
-    // Converts the endpoint's files of release 0.1 into records, because the servers can't read some of them.
-    // Returns whether the endpoint's folder may be shared. If the conversion fails, the status says why.
-    private bool TryPrepareRecords()
-    {
-        try
-        {
-            var needsConversion = !SharedFolder.IsShared(_endpoint.Folder) && _endpoint.Records.Local is { Version: 0 } local && local.Committed.Folders.Any();
-            if (needsConversion)
-            {
-                _endpoint.Records.Update(earlier => earlier); // any write converts them
-            }
-
-            return true;
-        }
-        catch (IdentityException)
-        {
-            // The KMS repairs a damaged copy of the records, and needs the folder for that.
-            return File.Exists(Path.Combine(_endpoint.Folder, DeploymentRecords.FileName)) || !new EarlierReleases(layout).HasEndpointFiles;
-        }
-    }
-
     private void Share(string folder, bool canWrite) => SharedFolder.Share(folder, UnixUser.Own, user, canWrite);
 
     private string?[] ListKmsFiles() =>
@@ -196,8 +169,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     private IEnumerable<(string Location, string? MembersFile)> ListKmsStores() =>
         DeploymentFile.Read(layout).Clusters.Select(cluster => new ClusterStore(layout, cluster).FollowedKmsLocation);
 
-    // Releases up to 0.9.0 gave the servers copies of etcd's client keys. These copies are deleted explicitly,
-    // because the general clean-up keeps any copy that the servers name in their settings.
+    // The servers must have no copy of etcd's client keys. The general clean-up would keep one that they name in their settings.
     private void TakeBackEtcdKeys()
     {
         var keys = ReadIfValid(() => [.. ListKmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]);

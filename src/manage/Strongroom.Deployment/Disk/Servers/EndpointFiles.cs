@@ -5,7 +5,6 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Disk.Servers;
 
@@ -23,12 +22,10 @@ public sealed class EndpointFiles(Layout layout)
     public string Folder { get; } = Path.Combine(layout.Root, "endpoint");
 
     /// <summary>The facts that belong to all machines. They can exist without an endpoint.</summary>
-    public DeploymentRecords Records => RecordsOfLayouts.GetValue(layout, _ => new(Folder)
-            {
-                Keeper = new RecordSocket(() => layout.RecordsSocket),
-                Earlier = new EarlierReleases(layout),
-                HasKms = () => Exist && File.Exists(layout.KmsFile),
-            });
+    public DeploymentRecords Records =>
+        RecordsOfLayouts.GetValue(layout, _ =>
+            new(Folder) { Keeper = new RecordSocket(() => layout.RecordsSocket), HasKms = () => Exist && File.Exists(layout.KmsFile) }
+        );
 
     public IdentityStore Identities => new(Records);
 

@@ -35,7 +35,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>The files that a new KMS lacks. Once they exist, the KMS needs them to open its records.</summary>
     internal string[] FilesCreatedLater => [Anchor, FirstIdentityFile];
 
-    /// <summary>Names the lock of seeding. Releases before 0.8.0 kept a copy of the last seed in this file.</summary>
+    /// <summary>Names the lock of seeding.</summary>
     public string SeedFile => Path.Combine(Folder, "seed.json");
 
     internal string RecordFile => layout.KmsFile;
@@ -60,6 +60,10 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     private string FirstIdentityFile => Path.Combine(Folder, "first-identity.sealed");
 
     internal string RootKeyFile => Path.Combine(Folder, "root.key");
+
+    /// <summary>Returns the file in which releases before 0.8.0 kept the last seed in plaintext. Null if there is none.</summary>
+    /// <remarks>No migration deletes it, because only this file says which keys are not secret.</remarks>
+    internal string? FindSeedCopy() => File.Exists(SeedFile) ? SeedFile : null;
 
     public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms enable"));
 

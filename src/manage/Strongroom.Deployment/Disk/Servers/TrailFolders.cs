@@ -1,5 +1,4 @@
 using Strongroom.Audit;
-using Strongroom.Kms;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Disk.Servers;
@@ -9,14 +8,8 @@ public sealed class TrailFolders(Layout layout)
 {
     internal const int DefaultGigabytes = 16;
 
-    // Until 0.5.0 only the KMS had a log. Programs that read it there find a link.
-    private readonly string _formerFolder = KmsSetup.TrailIn(new KmsFiles(layout).Folder);
-
-    /// <summary>Where the servers write the log.</summary>
-    public string WriteFolder => Path.Combine(layout.Root, "trail");
-
     /// <summary>This machine's log.</summary>
-    public string LocalLog => !Directory.Exists(WriteFolder) && Directory.Exists(_formerFolder) ? _formerFolder : WriteFolder;
+    public string LocalLog => Path.Combine(layout.Root, "trail");
 
     /// <summary>The unsigned log that the console had until 0.5.0.</summary>
     public string OldConsoleLog => Path.Combine(layout.Root, "console", "trail");
@@ -42,39 +35,5 @@ public sealed class TrailFolders(Layout layout)
         var copies = IfPresent.ListFolders(Copies, TrailLink.IdPrefix + "*");
         string[] ofConsole = Directory.Exists(OldConsoleLog) ? [OldConsoleLog] : [];
         return [LocalLog, .. copies.Order(StringComparer.Ordinal), .. ofConsole];
-    }
-
-    /// <summary>Moves an older release's log to DIR/trail, or links to it if that fails. Returns DIR/trail.</summary>
-    public string Prepare()
-    {
-        if (!Path.Exists(WriteFolder) && Directory.Exists(_formerFolder))
-        {
-            try
-            {
-                if (new DirectoryInfo(_formerFolder).LinkTarget is not null)
-                {
-                    throw new IOException("It is on another disk."); // caught below, like a failed move
-                }
-
-                Directory.Move(_formerFolder, WriteFolder);
-            }
-            catch (IOException)
-            {
-                Directory.CreateSymbolicLink(WriteFolder, Path.GetRelativePath(layout.Root, _formerFolder));
-            }
-
-            DiskSync.Directory(layout.Root);
-        }
-
-        return WriteFolder;
-    }
-
-    /// <summary>Links DIR/kms/trail to DIR/trail, for programs that read the log at its former place.</summary>
-    public void LinkFormerFolder()
-    {
-        if (File.Exists(layout.KmsFile) && Directory.Exists(WriteFolder) && !Path.Exists(_formerFolder))
-        {
-            Directory.CreateSymbolicLink(_formerFolder, "../trail");
-        }
     }
 }

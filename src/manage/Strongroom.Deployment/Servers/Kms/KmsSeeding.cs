@@ -3,7 +3,6 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Development;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Servers.Kms;
@@ -52,7 +51,7 @@ public static class KmsSeeding
             yield return new(kind, label, text, $"{kind.Step} Then remove its line from {SeededKeysFile.PathIn(layout)}.");
         }
 
-        if (new EarlierReleases(layout).FindSeedCopy() is { } file)
+        if (new KmsFiles(layout).FindSeedCopy() is { } file)
         {
             var text = $"an earlier release has seeded the keys in {file}, which has their material in plaintext";
             yield return new(kind, file, text, $"{kind.Step} Then delete the file.");

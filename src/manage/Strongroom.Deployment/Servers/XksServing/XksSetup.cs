@@ -40,16 +40,26 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         }
 
         ServiceUnit.LendToServers(layout, wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key]);
-        var served = Change(old =>
-        {
-            var clients = MergeClientSettings(old, wanted.ClientAuthority, wanted.ClientName);
-            return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, wanted.User, Encoding.UTF8.GetString(password))
+        new EndpointFiles(layout).CreateFolder(); // So the servers can read the records before the first key store is added.
+        var served = FileOf(layout)
+            .Change(old =>
             {
-                ClientAuthority = clients.Authority,
-                ClientName = clients.Name,
-                Said = time.GetUtcNow(),
-            };
-        });
+                var clients = MergeClientSettings(old, wanted.ClientAuthority, wanted.ClientName);
+                return new XksRecord(
+                    XksRecord.CurrentFormat,
+                    cluster.Cluster,
+                    listens.ToString(),
+                    certificate,
+                    key,
+                    wanted.User,
+                    Encoding.UTF8.GetString(password)
+                )
+                {
+                    ClientAuthority = clients.Authority,
+                    ClientName = clients.Name,
+                    Said = time.GetUtcNow(),
+                };
+            });
         await new SupervisorControl(layout, time).StartAsync(cancel);
         return served;
     }
@@ -62,7 +72,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         var listens = FileOf(layout).Read() is { } proxy ? IPEndPoint.Parse(proxy.Listens) : null;
         if (listens is not null && listens.Address.Equals(from))
         {
-            Change(old => old! with { Listens = new IPEndPoint(to, listens.Port).ToString() });
+            FileOf(layout).Change(old => old! with { Listens = new IPEndPoint(to, listens.Port).ToString() });
         }
     }
 
@@ -83,12 +93,5 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         }
 
         return (newAuthority, newName is "" ? null : newName);
-    }
-
-    private XksRecord Change(Func<XksRecord?, XksRecord> change)
-    {
-        // Release 0.1 kept the key stores in the proxy's file. An update without a change migrates them to the records.
-        new EndpointFiles(layout).Records.Update(local => local);
-        return FileOf(layout).Change(change);
     }
 }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.Upgrades;
 using Strongroom.Crypto;
 using Strongroom.Kms.Machines;
 using Strongroom.Kms.Migrations;

@@ -36,7 +36,6 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
-            ("linking the trail", LinkAsync),
             ("expiring logs in the repository", ExpireAsync),
             ("sending logs to the repository", ShipAsync),
             ("fetching other logs", FetchAsync),
@@ -74,7 +73,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     // Returns null if no HSM signs the mark. Throws instead once signing has failed for a minute.
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
-        var signature = await _anchoring.SignAsync(_folders.WriteFolder, mark, cancel);
+        var signature = await _anchoring.SignAsync(_folders.LocalLog, mark, cancel);
         if (signature is { } signed)
         {
             Interlocked.Increment(ref _signatureCount);
@@ -85,9 +84,6 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         _signingOutage ??= new PollTimer(TimeSpan.FromMinutes(1));
         return _signingOutage is { IsOver: true } ? throw new IOException(_anchoring.Cause) : null;
     }
-
-    private Task LinkAsync(CancellationToken stop) =>
-        _jobs.RepeatAsync("linking the trail", Second / 2, cancel => Task.Run(_folders.LinkFormerFolder, cancel), stop);
 
     // The local retention is tested first, because reading the approved one costs a call to the HSM.
     private bool IsExpired(DateTimeOffset written) =>

@@ -9,24 +9,23 @@ namespace Strongroom.Deployment.Servers.Trail.Delivering;
 /// <summary>Runs a forwarder for each receiver of the trail. One loop changes them, and any thread can read the findings.</summary>
 internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider time)
 {
-    private readonly ConcurrentDictionary<(ForwardSettings Settings, string Folder), Forwarder> _running = [];
+    private readonly ConcurrentDictionary<ForwardSettings, Forwarder> _running = [];
 
     public IEnumerable<ReportedFinding> Findings => _running.Values.OrderBy(forwarder => forwarder.Name, StringComparer.Ordinal).SelectMany(FindingsOf);
 
     /// <summary>Starts and stops forwarders, as the settings of this machine's HSMs ask.</summary>
     public async Task UpdateAsync(Func<string> machine)
     {
-        // The folder changes when the servers take over the log of an earlier release.
         var folder = new TrailFolders(layout).LocalLog;
         var receivers = DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadTrailReceivers(layout, hsm));
-        var wanted = receivers.DistinctBy(settings => settings.Name).Select(settings => (settings, folder)).ToArray();
+        var wanted = receivers.DistinctBy(settings => settings.Name).ToArray();
         await StopAsync(_running.Keys.Except(wanted));
-        foreach (var (settings, _) in wanted.Except(_running.Keys))
+        foreach (var settings in wanted.Except(_running.Keys))
         {
             var connection = settings.Connect(("strongroom", InstalledPrograms.Version));
             var trail = new ForwardedTrail(folder, machine(), new ForwardingFiles(folder, settings.Name, settings.To), time);
             var forwarder = new Forwarder(settings.Name, connection, trail, log.ForwardingCalls, TimeProvider.System);
-            _running[(settings, folder)] = forwarder;
+            _running[settings] = forwarder;
             forwarder.Start();
         }
     }
@@ -46,7 +45,7 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
         }
     }
 
-    private async Task StopAsync(IEnumerable<(ForwardSettings, string)> receivers)
+    private async Task StopAsync(IEnumerable<ForwardSettings> receivers)
     {
         foreach (var receiver in receivers)
         {

@@ -87,7 +87,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
 
     private Task CompressAndExpireAsync(CancellationToken stop)
     {
-        var keeping = new TrailKeeping(_folders.WriteFolder, IsExpired, ReportDeletion)
+        var keeping = new TrailKeeping(_folders.LocalLog, IsExpired, ReportDeletion)
         {
             IsTooLarge = bytes => control.Ask(ControlRequests.IsTrailTooLarge, bytes),
             ListStored = () => control.Ask(ControlRequests.ListStoredParts),

@@ -406,24 +406,6 @@ public sealed class KmsInBackupsTests : IDisposable
         Assert.False(await HasCopyOfRecordsAsync());
     }
 
-    [Fact]
-    public async Task Copy_is_left_out_while_the_files_of_the_first_release_have_all_its_records()
-    {
-        CreateKms(Layout.Root, Cluster.Cluster);
-        var endpoint = new EndpointFiles(Layout);
-        endpoint.CreateFolder();
-        using (var root = ServerRoot.OpenOrCreate(Path.Combine(endpoint.Folder, "root.key")))
-        {
-            var users = root.Seal("identities", """{"format":1,"accounts":["111122223333"],"users":[]}"""u8.ToArray());
-            await File.WriteAllBytesAsync(Path.Combine(endpoint.Folder, "identities.sealed"), users, BackupSite.Cancel);
-        }
-
-        endpoint.Records.Update(local => local);
-
-        Assert.True(File.Exists(Path.Combine(endpoint.Folder, "records.sealed")));
-        Assert.False(await HasCopyOfRecordsAsync());
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -3,6 +3,7 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Migrations;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 
@@ -106,9 +107,11 @@ public sealed class ProcedureRunnerTests : IDisposable
     [Theory]
     [InlineData("let the admins accept the cluster, and apply its shared settings", "accept")]
     [InlineData("install the KMS", null)]
-    public void Journal_without_ids_still_shows_whether_a_restore_waits_for_admins(string step, string? id)
+    public async Task Journal_without_ids_still_shows_whether_a_restore_waits_for_admins(string step, string? id)
     {
         Write("journal.json", $$"""{"format":1,"procedures":[{"command":"restore","cluster":"","options":[],"step":"{{step}}"}]}""");
+
+        await DirectoryMigrations.RunAsync(Layout, TestContext.Current.CancellationToken);
 
         Assert.Equal(id, Assert.Single(new Journal(Layout).Read()).StepId);
     }
@@ -151,6 +154,7 @@ public sealed class ProcedureRunnerTests : IDisposable
         Write(hasFingerprint ? $"clusters/{Cluster}/restore-fingerprint" : "other", "abc");
         Write(isLoaded ? $"hsms/{Hsm}/cluster.sealed" : "other", "");
 
+        await DirectoryMigrations.RunAsync(Layout, TestContext.Current.CancellationToken);
         var entry = new Journal(Layout).Find("restore", Cluster);
         await Assert.ThrowsAsync<RefusalException>(() => RunAsync(Create, Fail));
 

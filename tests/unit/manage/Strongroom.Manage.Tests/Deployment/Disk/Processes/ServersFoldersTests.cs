@@ -1,5 +1,3 @@
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
@@ -48,15 +46,10 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Guest.SkipWithoutAcls();
         Put("kms-anchor", "anchor");
         Put("endpoint/env", "of the owner");
-        Put("kms/trail/first", "call");
+        Put("trail/first", "call");
         Put("env", """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""");
         Put("customer/customerCA.crt", "certificate");
         Put("customer/customerCA.key", "key");
-        using (var root = ServerRoot.OpenOrCreate(At("endpoint/root.key")))
-        {
-            var identities = """{"format":1,"accounts":["111122223333"],"users":[]}"""u8;
-            File.WriteAllBytes(At("endpoint/identities.sealed"), root.Seal("identities", identities));
-        }
 
         Folders.Prepare();
 
@@ -64,9 +57,6 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Assert.False(Has("kms-anchor") || Has("endpoint/env"));
         Assert.Contains("/endpoint-env", Text("env"), StringComparison.Ordinal);
         Assert.Null(new EndpointFiles(Layout).ReadCustomerAuthority());
-        Assert.True(Has("endpoint/records.sealed"));
-        var converted = new EndpointFiles(Layout).Records.Read();
-        Assert.Equal("certificate\nkey\n", Setting.Read(converted, Setting.EndpointAuthority));
         Assert.Equal(["rwx", "rw", ""], Rights("endpoint", "trail/first", "endpoint-env"));
 
         // The owner's shell runs this file, and the servers can now write in that folder.
@@ -108,21 +98,6 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Folders.ShareNewFolders();
 
         Assert.Equal(["rwx", "rwx", "rwx", "rw"], Rights("trail", "commands", "xks", "xks/notes"));
-
-        // Files of release 0.1 that can't be converted keep the folder private. Other damage does not.
-        (string[] Damaged, string Rights)[] cases =
-        [
-            (["endpoint/identities.sealed"], ""),
-            (["endpoint/identities.sealed", "endpoint/records.sealed"], "rwx"),
-            (["endpoint/notes", "xks/xks.sealed"], "rwx"),
-        ];
-        foreach (var (damaged, rights) in cases)
-        {
-            Array.ForEach(damaged, file => Put(file, "damaged"));
-            Folders.ShareNewFolders();
-            Assert.Equal(rights, Guest.RightsOn(At("endpoint")));
-            Directory.Delete(At("endpoint"), recursive: true);
-        }
     }
 
     [Fact]

@@ -5,36 +5,6 @@ namespace Strongroom.Manage.Tests.Deployment.Disk.Servers;
 public sealed class TrailFoldersTests : EmptyDeployment
 {
     [Fact]
-    public void Prepare_takes_over_the_log_of_an_earlier_release()
-    {
-        var folders = new TrailFolders(Layout);
-        Put("kms/kms.json");
-        Put("kms/trail/part", "calls");
-        Assert.Equal(At("kms/trail"), folders.LocalLog);
-
-        folders.Prepare();
-        folders.LinkFormerFolder();
-
-        Assert.Equal(At("trail"), Assert.Single(folders.ListLogs()));
-        Assert.Null(new FileInfo(At("trail")).LinkTarget);
-        Assert.Equal(At("trail"), folders.Prepare());
-        Assert.Equal(("calls", "calls"), (Text("trail/part"), Text("kms/trail/part")));
-    }
-
-    [Fact]
-    public void Prepare_links_to_an_earlier_log_that_is_on_another_disk()
-    {
-        Put("kms/kms.json");
-        Put("disk/part", "calls");
-        Directory.CreateSymbolicLink(At("kms/trail"), "../disk");
-
-        new TrailFolders(Layout).Prepare();
-
-        Assert.Equal("kms/trail", new FileInfo(At("trail")).LinkTarget);
-        Assert.Equal(("calls", "calls"), (Text("trail/part"), Text("kms/trail/part")));
-    }
-
-    [Fact]
     public void ListLogs_has_the_own_log_then_the_copies_then_the_consoles()
     {
         var folders = new TrailFolders(Layout);
@@ -47,21 +17,6 @@ public sealed class TrailFoldersTests : EmptyDeployment
         Assert.Equal(16L << 30, folders.MaxBytes);
     }
 
-    [Theory]
-    [InlineData("kms/kms.json", "trail/part", true)]
-    [InlineData("kms/other", "trail/part", false)]
-    [InlineData("kms/kms.json", "other", false)]
-    public void Link_needs_a_kms_and_a_log_and_can_be_repeated(string first, string second, bool isLinked)
-    {
-        Put(first);
-        Put(second);
-
-        new TrailFolders(Layout).LinkFormerFolder();
-        new TrailFolders(Layout).LinkFormerFolder();
-
-        Assert.Equal(isLinked ? "../trail" : null, new FileInfo(At("kms/trail")).LinkTarget);
-    }
-
     [Fact]
     public void New_deployment_keeps_its_log_in_the_present_folder_for_400_days()
     {
@@ -71,8 +26,7 @@ public sealed class TrailFoldersTests : EmptyDeployment
         Deploy();
 
         Assert.True(folders.HasDeployment);
-        Assert.Equal((At("trail"), At("trail")), (folders.LocalLog, folders.Prepare()));
-        Assert.Null(new FileInfo(At("trail")).LinkTarget);
+        Assert.Equal(At("trail"), folders.LocalLog);
         Assert.Equal(TimeSpan.FromDays(400), folders.Retention);
     }
 }

@@ -58,7 +58,7 @@ public sealed class LogForecastTests
     public void Trail_without_a_repository_is_forecast_from_its_compressed_parts()
     {
         using var machine = new MachineFolder();
-        var folder = Directory.CreateDirectory(new TrailFolders(machine.Layout).WriteFolder).FullName;
+        var folder = Directory.CreateDirectory(new TrailFolders(machine.Layout).LocalLog).FullName;
         foreach (var name in (string[])["2029-12-31.0001.jsonl.gz", "2030-01-01.0001.jsonl"])
         {
             using var sparse = File.Create(Path.Combine(folder, name));

@@ -25,7 +25,7 @@ internal sealed class LoggingMachine : IDisposable
     public LoggingMachine(string folder, LogRepository repository, X509Certificate2 signer, TestClock clock)
     {
         (Layout, _repository, _key, _clock) = (new(folder), repository, signer.GetECDsaPrivateKey()!, clock);
-        Log = new(new TrailFolders(Layout).WriteFolder, long.MaxValue, clock);
+        Log = new(new TrailFolders(Layout).LocalLog, long.MaxValue, clock);
         _marker = new(Log, (mark, _) => Task.FromResult<MarkSignature?>(Sign(mark)), clock) { Writer = () => (Path.GetFileName(folder), "") };
         File.WriteAllText(Path.Combine(Log.Folder, "hsm-a.crt"), signer.ExportCertificatePem());
     }

@@ -36,7 +36,7 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
     {
         ScriptedHsmSocket[] hsms = [_machine.Add(), _machine.Add()];
         Array.ForEach(hsms, hsm => File.WriteAllText(Path.Combine(_machine.Layout.Hsm(hsm.Deployed.Id), "owner-hardware.crt"), hsm.Name));
-        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).WriteFolder).FullName;
+        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).LocalLog).FullName;
         var mark = new TrailMark("trail-a", "machine", "server", "2030-01-01.0001", 1, 2, "", "");
         var previous = Enumerable.Repeat((byte)7, 32).ToArray();
         var head = new AuditHead("cluster", "trail-a", 0, 9, default, DateTimeOffset.UnixEpoch, new byte[1]);

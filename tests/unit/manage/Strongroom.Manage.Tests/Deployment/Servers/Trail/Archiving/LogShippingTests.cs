@@ -203,7 +203,7 @@ public sealed class LogShippingTests : IAsyncDisposable
         _machine.AddKms(trailGigabytes: 1);
         AddRepository("store");
         await LogSignedCallAsync();
-        var newest = Assert.Single(TrailPart.ListIn(new TrailFolders(_machine.Layout).WriteFolder));
+        var newest = Assert.Single(TrailPart.ListIn(new TrailFolders(_machine.Layout).LocalLog));
         var older = newest with { Day = newest.Day.AddDays(-1), Form = PartForm.Compressed };
         await File.WriteAllTextAsync(older.File, "calls", Cancel);
         await File.WriteAllTextAsync(older.Marks, "marks\n", Cancel);
@@ -316,7 +316,7 @@ public sealed class LogShippingTests : IAsyncDisposable
     public async Task Damaged_trail_does_not_keep_the_audit_log_from_the_repository()
     {
         AddRepository("store");
-        var trail = Directory.CreateDirectory(new TrailFolders(_machine.Layout).WriteFolder).FullName;
+        var trail = Directory.CreateDirectory(new TrailFolders(_machine.Layout).LocalLog).FullName;
         Array.ForEach(["jsonl", "marks"], ending => File.WriteAllText(Path.Combine(trail, $"2030-01-01.0001.{ending}"), "damaged\n"));
         var delivery = new TrailDelivery(_machine.Layout, NullLogger.Instance, _clock);
         using var stop = new CancellationTokenSource();
@@ -452,7 +452,7 @@ public sealed class LogShippingTests : IAsyncDisposable
     public async Task New_trail_is_sent_under_its_own_id()
     {
         AddRepository("store");
-        var trail = new TrailFolders(_machine.Layout).WriteFolder;
+        var trail = new TrailFolders(_machine.Layout).LocalLog;
         for (var round = 0; round < 2; round++)
         {
             await LogSignedCallAsync();
@@ -466,7 +466,7 @@ public sealed class LogShippingTests : IAsyncDisposable
 
     private async Task LogSignedCallAsync()
     {
-        using var log = new TrailLog(new TrailFolders(_machine.Layout).WriteFolder, long.MaxValue, _clock);
+        using var log = new TrailLog(new TrailFolders(_machine.Layout).LocalLog, long.MaxValue, _clock);
         var head = new AuditHead("cluster", "trail-a", 0, 1, default, _clock.Now, new byte[1]);
         var marker = new TrailMarker(log, (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), _clock) { Writer = () => ("a", "") };
         var line = Encoding.UTF8.GetBytes("""{"readOnly":true}""");

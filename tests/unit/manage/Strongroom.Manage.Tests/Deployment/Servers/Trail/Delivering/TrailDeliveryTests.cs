@@ -60,22 +60,20 @@ public sealed class TrailDeliveryTests
     }
 
     [Fact]
-    public async Task Loops_link_the_trail_into_the_folder_of_the_KMS_and_end_when_they_are_stopped()
+    public async Task Loops_end_when_they_are_stopped()
     {
         await using var machine = new ScriptedMachine();
         machine.AddKms();
-        Directory.CreateDirectory(new TrailFolders(machine.Layout).WriteFolder);
-        var link = Path.Combine(new KmsFiles(machine.Layout).Folder, "trail");
+        Directory.CreateDirectory(new TrailFolders(machine.Layout).LocalLog);
         var delivery = new TrailDelivery(machine.Layout, NullLogger.Instance, TimeProvider.System);
         using var stop = new CancellationTokenSource();
         delivery.MarkEnded();
 
         var running = Task.WhenAll(delivery.Loops.Select(loop => loop.Run(stop.Token)));
-        await Waiting.UntilAsync(() => Directory.Exists(link));
         await stop.CancelAsync();
         await running.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken);
 
-        Assert.Equal("../trail", new DirectoryInfo(link).LinkTarget);
+        Assert.True(running.IsCompletedSuccessfully);
     }
 
     [Fact]

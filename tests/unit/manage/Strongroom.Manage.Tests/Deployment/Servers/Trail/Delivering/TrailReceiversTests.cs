@@ -20,7 +20,7 @@ public sealed class TrailReceiversTests
         var json = $$"""{"audit":{"forward":[{"name":"siem","to":"{{closed.LocalEndPoint}}","calls":true}] } }""";
         var other = json.Replace("siem", "archive", StringComparison.Ordinal);
         var hsms = new[] { machine.AddHsm(json: json), machine.AddHsm(json: json), machine.AddHsm(json: other) };
-        using var calls = new CallLog(new TrailFolders(machine.Layout).Prepare, TimeProvider.System);
+        using var calls = new CallLog(() => new TrailFolders(machine.Layout).LocalLog, TimeProvider.System);
         calls.Append(CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", "Call", [], DateTimeOffset.UtcNow));
         var receivers = new TrailReceivers(machine.Layout, NullLogger.Instance, TimeProvider.System);
         try
@@ -51,7 +51,7 @@ public sealed class TrailReceiversTests
         using var machine = new MachineFolder();
         var json = $$"""{"audit":{"forward":[{"name":"siem","to":"{{closed.LocalEndPoint}}","calls":true}] } }""";
         machine.AddHsm(json: json);
-        using var calls = new CallLog(new TrailFolders(machine.Layout).Prepare, TimeProvider.System);
+        using var calls = new CallLog(() => new TrailFolders(machine.Layout).LocalLog, TimeProvider.System);
         calls.Append(CallLog.CreateInternalEvent("Strongroom", "AwsServiceEvent", "Call", [], DateTimeOffset.UtcNow));
         var delivery = new TrailDelivery(machine.Layout, NullLogger.Instance, TimeProvider.System);
         using var stop = new CancellationTokenSource();

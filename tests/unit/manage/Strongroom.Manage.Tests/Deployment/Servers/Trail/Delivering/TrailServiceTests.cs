@@ -22,7 +22,7 @@ public sealed class TrailServiceTests
         await using var machine = new ScriptedMachine();
         machine.AddKms(trailDays: 2);
         var (clock, answers, folders) = (new TestClock(), new ControlAnswers(), new TrailFolders(machine.Layout));
-        using var calls = new CallLog(folders.Prepare, clock);
+        using var calls = new CallLog(() => folders.LocalLog, clock);
         var head = new AuditHead("cluster", "trail-a", 0, 1, default, clock.Now, new byte[1]);
         var marker = new TrailMarker(calls.Open(), (_, _) => Task.FromResult<MarkSignature?>(new(default, "hsm-a", head)), clock) { Writer = () => ("a", "") };
         for (var day = 0; day < 2; day++)
@@ -57,7 +57,7 @@ public sealed class TrailServiceTests
         machine.AddKms();
         DeploymentFile.Change(machine.Layout, all => all with { Clusters = [new(TestHsm.Cluster, "FIPS", default)] });
         var (clock, answers, folders) = (new TestClock(), new ControlAnswers(), new TrailFolders(machine.Layout));
-        using var calls = new CallLog(folders.Prepare, clock);
+        using var calls = new CallLog(() => folders.LocalLog, clock);
         calls.Append(CallLog.CreateInternalEvent("app", "AwsApiCall", "Call", [], clock.Now));
         await new CommandEvents(machine.Layout).Begin(CallLog.CreateInternalEvent("root", "Command", "Typed", [], clock.Now)).DisposeAsync();
         var head = new AuditHead("cluster", "trail-a", 0, 1, default, clock.Now, new byte[1]);
@@ -107,7 +107,7 @@ public sealed class TrailServiceTests
         using var machine = new MachineFolder();
         machine.Save(machine.Cluster);
         var (clock, folders) = (new TestClock(), new TrailFolders(machine.Layout));
-        using var calls = new CallLog(folders.Prepare, clock);
+        using var calls = new CallLog(() => folders.LocalLog, clock);
         calls.Append(CallLog.CreateInternalEvent("app", "AwsApiCall", "Call", [], clock.Now));
         File.Delete(Assert.Single(TrailPart.ListIn(folders.LocalLog)).File);
         var control = new ControlPlaneClient(machine.Layout, new ControlAnswers());
@@ -129,14 +129,14 @@ public sealed class TrailServiceTests
         await using var machine = new ScriptedMachine();
         File.Delete(machine.Layout.DeploymentFile);
         var (clock, folders) = (new TestClock(), new TrailFolders(machine.Layout));
-        using var calls = new CallLog(folders.Prepare, clock);
+        using var calls = new CallLog(() => folders.LocalLog, clock);
         var control = new ControlPlaneClient(machine.Layout, new ControlAnswers());
         var service = new TrailService(machine.Layout, calls, control, NullLogger.Instance, clock);
         var stopped = new CancellationToken(canceled: true);
 
         await service.Loops.Single(loop => loop.Name == "signing the trail").Run(stopped);
 
-        Assert.False(Directory.Exists(folders.WriteFolder));
+        Assert.False(Directory.Exists(folders.LocalLog));
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class TrailServiceTests
         await using var machine = new ScriptedMachine();
         machine.AddKms(trailGigabytes: 1);
         var (clock, answers, folders) = (new TestClock(), new ControlAnswers(), new TrailFolders(machine.Layout));
-        using var calls = new CallLog(folders.Prepare, clock);
+        using var calls = new CallLog(() => folders.LocalLog, clock);
         var head = new AuditHead("cluster", "trail-a", 0, 1, default, clock.Now, new byte[1]);
         var signature = Task.FromResult<MarkSignature?>(new(default, "hsm-a", head));
         var marker = new TrailMarker(calls.Open(), (_, _) => signature, clock) { Writer = () => ("a", "") };

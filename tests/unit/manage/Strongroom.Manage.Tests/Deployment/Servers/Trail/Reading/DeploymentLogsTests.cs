@@ -236,7 +236,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
 
     private void WritePart(string ending, params string[] lines)
     {
-        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).WriteFolder).FullName;
+        var folder = Directory.CreateDirectory(new TrailFolders(_machine.Layout).LocalLog).FullName;
         File.WriteAllLines(Path.Combine(folder, $"2030-01-01.0001.{ending}"), lines);
     }
 

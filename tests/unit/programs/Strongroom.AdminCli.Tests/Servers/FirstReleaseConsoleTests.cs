@@ -1,18 +1,15 @@
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Records;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Upgrades;
-using Strongroom.Files;
+using Strongroom.Deployment.Migrations;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 
 /// <summary>The files of release 0.1 in a deployment without a KMS.</summary>
-public sealed class EarlierFilesTests : IDisposable
+public sealed class FirstReleaseConsoleTests : IDisposable
 {
     private const string Password = "three unrelated words";
 
@@ -20,7 +17,7 @@ public sealed class EarlierFilesTests : IDisposable
     private readonly Layout _layout;
     private readonly EndpointFiles _files;
 
-    public EarlierFilesTests()
+    public FirstReleaseConsoleTests()
     {
         _layout = new Layout(_folder.Path);
         _files = new EndpointFiles(_layout);
@@ -31,7 +28,7 @@ public sealed class EarlierFilesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Console_password_works_and_its_code_works_once()
+    public async Task Console_password_works_and_its_code_works_once()
     {
         var (salt, key, clock) = (new byte[16], Totp.NewKey(), new TestClock());
         var hash = Rfc2898DeriveBytes.Pbkdf2(Password, salt, 210_000, HashAlgorithmName.SHA512, 32);
@@ -42,22 +39,10 @@ public sealed class EarlierFilesTests : IDisposable
             "totp_key":"{{Convert.ToBase64String(key)}}","last_step":0,"failures":0,"failed":"0001-01-01T00:00:00+00:00"}]}
             """
         );
+        await DirectoryMigrations.RunAsync(_layout, TestContext.Current.CancellationToken);
         var (logins, code) = (new PasswordLogins(_layout, clock), Totp.CodeOf(key, Totp.StepOf(clock.Now)));
 
         Assert.Equal((true, false), (logins.Check("AIDA1", Password, code), logins.Check("AIDA1", Password, code)));
-    }
-
-    [Fact]
-    public void Users_can_be_read_but_not_changed_while_servers_of_that_release_run()
-    {
-        using (new UnixSocketServer(_layout.ServersSocket, backlog: 8))
-        {
-            Assert.Equal(["111122223333"], _files.Identities.Read().Record.Accounts);
-            Assert.Throws<RefusalException>(() => _files.Identities.Change(record => record.WithAccount(out _)));
-            Assert.False(File.Exists(Path.Combine(_files.Folder, DeploymentRecords.FileName)));
-        }
-
-        Assert.Equal(2, _files.Identities.Change(record => record.WithAccount(out _)).Accounts.Length);
     }
 
     private void Seal(string name, string json)

@@ -4,19 +4,15 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.Upgrades;
+using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Xks;
 
-namespace Strongroom.Deployment.Upgrades;
+namespace Strongroom.Deployment.Migrations;
 
-/// <summary>Reads the files of release 0.1 as records, after an upgrade or the restore of an old backup.</summary>
-internal sealed class EarlierFiles(Layout layout)
+/// <summary>The files in which release 0.1 stored the facts that are records now.</summary>
+internal sealed class FirstReleaseFiles(Layout layout)
 {
-    /// <summary>The kind of the console's passwords.</summary>
-    public const string ConsoleLogins = "console-logins";
-
     private const string Identities = "endpoint/identities.sealed";
     private const string CommonIdentitiesFile = "endpoint/identities-common.sealed";
     private const string WithdrawnMarkerFile = "endpoint/identities.frozen";
@@ -44,51 +40,61 @@ internal sealed class EarlierFiles(Layout layout)
         Identities,
     ];
 
-    /// <summary>Whether the endpoint still has its files of that release.</summary>
-    public bool Exist => HasFile(Identities);
+    private bool HasRecords => HasFile($"endpoint/{DeploymentRecords.FileName}");
 
-    /// <summary>Converts the files to records. Returns null if there is nothing to import.</summary>
-    public LocalRecords? Read()
+    public static bool Exist(Layout layout)
     {
-        // An endpoint without the old files is from a later release. The XKS proxy's old file is then outdated.
-        var hasNewerEndpoint = !Exist && HasFile("endpoint/endpoint.json");
-        var xks = hasNewerEndpoint ? null : ReadDecryptedJson(Xks, "xks")?["Stores"];
-        if (!Exist && xks is null)
+        var files = new FirstReleaseFiles(layout);
+
+        // A folder is shared with the servers' user only after its conversion. That user could have put any file there since.
+        return (files.HasFile(Identities) || files.HasOnlyProxy()) && !SharedFolder.IsShared(new EndpointFiles(layout).Folder);
+    }
+
+    /// <summary>Writes this machine's copy of the records unless it exists, and renames the files to NAME.imported.</summary>
+    /// <param name="deployment">The DIR whose customer CA an endpoint without its own CA has used.</param>
+    public static void Convert(Layout layout, Layout deployment)
+    {
+        var files = new FirstReleaseFiles(layout);
+        if (!files.HasRecords)
         {
-            return null;
+            var converted = files.Read(new EndpointFiles(deployment).ReadCustomerAuthority());
+            new EndpointFiles(layout).Records.Update(local => local.Version == 0 ? converted : local); // 0.11.0 may have been faster.
         }
 
-        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(RootKeyFile))!, PrivateFile.OwnerOnlyDirectory);
-        using var root = Exist ? ServerRoot.Open(PathOf(RootKeyFile)) : ServerRoot.OpenOrCreate(PathOf(RootKeyFile));
-        var records = AddItems(RecordSet.Empty, XksStore.Kind, xks, root.Id);
-        if (!Exist)
+        foreach (var file in FilesToRetire.Where(files.HasFile).Select(files.PathOf))
+        {
+            DurableFile.Rename(file, file + ".imported");
+        }
+    }
+
+    // With an endpoint or a KMS, missing records are a lost copy. The key stores in the proxy's file are then outdated.
+    private bool HasOnlyProxy()
+    {
+        try
+        {
+            return !HasRecords && !new EndpointFiles(layout).Exist && !File.Exists(layout.KmsFile) && ReadKeyStores() is JsonArray { Count: > 0 };
+        }
+        catch (IdentityException)
+        {
+            return false; // The proxy reports the damage.
+        }
+    }
+
+    private JsonNode? ReadKeyStores() => ReadDecryptedJson(Xks, "xks")?["Stores"];
+
+    private LocalRecords Read(string? customerAuthority)
+    {
+        var hasEndpoint = HasFile(Identities);
+        new EndpointFiles(layout).CreateFolder();
+        using var root = hasEndpoint ? ServerRoot.Open(PathOf(RootKeyFile)) : ServerRoot.OpenOrCreate(PathOf(RootKeyFile));
+        var records = AddItems(RecordSet.Empty, XksStore.Kind, ReadKeyStores(), root.Id);
+        if (!hasEndpoint)
         {
             return new(records, RecordHome.File);
         }
 
-        records = WithServices(WithEndpoint(records), root.Id);
+        records = WithServices(WithEndpoint(records, customerAuthority), root.Id);
         return new(records, HasFile(CommonIdentitiesFile) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = HasFile(WithdrawnMarkerFile) };
-    }
-
-    public void RequireUnused()
-    {
-        // Servers of an earlier release don't listen on the socket for records.
-        if (RecordSocket.Listens(layout.ServersSocket) && !RecordSocket.Listens(layout.RecordsSocket))
-        {
-            throw new RefusalException(
-                "The servers still run an earlier release, and would miss this change. Run the following, and repeat the command. If the new programs are in another folder, run `strongroom stop` first.",
-                OwnCommand.In(layout, "up")
-            );
-        }
-    }
-
-    /// <summary>Renames the files, so that no release reads their outdated content. Call this only when the records have replaced them.</summary>
-    public void Retire()
-    {
-        foreach (var file in FilesToRetire.Where(HasFile).Select(PathOf))
-        {
-            DurableFile.Rename(file, file + ".imported");
-        }
     }
 
     private static RecordSet AddItems<T>(RecordSet records, RecordKind<T> kind, JsonNode? items, string machine)
@@ -103,7 +109,7 @@ internal sealed class EarlierFiles(Layout layout)
         return records;
     }
 
-    private RecordSet WithEndpoint(RecordSet records)
+    private RecordSet WithEndpoint(RecordSet records, string? customerAuthority)
     {
         // A withdrawn server uses the common identities instead of its own. Changes that it has not shared are lost.
         var common = ReadDecrypted(CommonIdentitiesFile, "common identities");
@@ -112,7 +118,7 @@ internal sealed class EarlierFiles(Layout layout)
         var sessionKeyFile = PathOf(HasFile(SessionKeyFile) ? SessionKeyFile : RootKeyFile);
         records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(sessionKeyFile)));
         var endpoint = new EndpointFiles(layout).Read();
-        var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? new EndpointFiles(layout).ReadCustomerAuthority();
+        var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? customerAuthority;
         records = Setting.Write(records, Setting.CommonIdentities, common is null ? null : Encoding.UTF8.GetString(common));
         records = Setting.Write(records, Setting.EndpointAuthority, authority);
         records = Setting.Write(records, Setting.EndpointNames, endpoint?.Names);
@@ -137,10 +143,10 @@ internal sealed class EarlierFiles(Layout layout)
             }
         }
 
-        foreach (var login in ReadDecryptedJson(Logins, ConsoleLogins)?["logins"]?.AsArray() ?? [])
+        foreach (var login in ReadDecryptedJson(Logins, "console-logins")?["logins"]?.AsArray() ?? [])
         {
             login!["machine"] = machine;
-            var recordName = $"{ConsoleLogins}/{login["user_id"]}/{machine}";
+            var recordName = $"{ConsoleAccess.RecordFolder}/{login["user_id"]}/{machine}";
             records = records.Apply([new(recordName, Encoding.UTF8.GetBytes(login.ToJsonString()))]);
         }
 

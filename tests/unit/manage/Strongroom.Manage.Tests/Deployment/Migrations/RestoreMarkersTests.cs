@@ -1,8 +1,9 @@
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Migrations;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Manage.Tests.Deployment.Disk;
 
-namespace Strongroom.Manage.Tests.Deployment.Upgrades;
+namespace Strongroom.Manage.Tests.Deployment.Migrations;
 
 public sealed class RestoreMarkersTests : EmptyDeployment
 {
@@ -19,7 +20,7 @@ public sealed class RestoreMarkersTests : EmptyDeployment
         Put(hasFingerprint ? $"clusters/{ClusterA}/restore-fingerprint" : "other", "print");
         var journal = new Journal(Layout);
 
-        journal.Change("other", ClusterB, _ => null);
+        RestoreMarkers.MoveIntoJournal(Layout);
 
         var entry = journal.Find("restore", ClusterA);
         Assert.Equal(isListed, entry is not null);
@@ -36,8 +37,9 @@ public sealed class RestoreMarkersTests : EmptyDeployment
         Put($"clusters/{ClusterA}/restore-options", "one.backup\0--without-region-store");
         Put($"clusters/{ClusterA}/restore-fingerprint", "print");
 
-        var entry = Assert.Single(new Journal(Layout).Read());
+        RestoreMarkers.MoveIntoJournal(Layout);
 
+        var entry = Assert.Single(new Journal(Layout).Read());
         Assert.Equal(["one.backup", "--without-region-store"], entry.Options);
         Assert.Equal(new LoadedBackup("print", false, true), entry.Backup);
         Assert.False(entry.IsPaused);

@@ -1,9 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 
-namespace Strongroom.Aws.Upgrades;
+namespace Strongroom.Aws.Identities;
 
 /// <summary>The single document in which release 0.1 stored all identities.</summary>
 public static class EarlierIdentities

@@ -2,55 +2,118 @@ using System.Net;
 using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Migrations;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.XksServing;
-using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
+using Strongroom.Manage.Tests.Deployment.Disk.Processes;
 using Strongroom.Xks;
 
-namespace Strongroom.Manage.Tests.Deployment.Upgrades;
+namespace Strongroom.Manage.Tests.Deployment.Migrations;
 
-public sealed class EarlierFilesTests : EmptyDeployment
+public sealed class FirstReleaseFilesTests : EmptyDeployment
 {
+    private const string KeyStores = """{"Stores":[{"Path":"/shop","Credentials":[],"Keys":["key"],"Principals":[]}]}""";
+
     [Fact]
-    public void Retire_renames_the_old_files_but_not_those_that_stay_in_use()
+    public void Conversion_renames_the_old_files_but_not_those_that_stay_in_use()
     {
-        var files = new EarlierFiles(Layout);
-        Assert.Null(files.Read());
-        foreach (var name in new[] { "endpoint/identities.sealed", "endpoint/root.key", "vault/vault.sealed", "xks/xks.sealed" })
-        {
-            Put(name);
-        }
+        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
+        Seal("xks/xks.sealed", "xks", KeyStores);
+        Assert.True(FirstReleaseFiles.Exist(Layout));
 
-        Assert.True(files.Exist);
+        Assert.Single(Convert().Committed.All(XksStore.Kind));
 
-        files.Retire();
-
-        Assert.Equal("identities.sealed.imported root.key", Names("endpoint"));
-        Assert.Equal(("vault.sealed.imported", "xks.sealed"), (Names("vault"), Names("xks")));
+        Assert.False(FirstReleaseFiles.Exist(Layout));
+        Assert.All(["endpoint/identities.sealed.imported", "endpoint/root.key", "xks/xks.sealed"], file => Assert.True(Has(file)));
     }
 
     [Fact]
-    public void Stores_of_the_XKS_proxy_count_unless_the_endpoint_has_only_lost_its_copy()
+    public void Stores_of_a_proxy_without_an_endpoint_become_records_once()
     {
-        Seal("xks/xks.sealed", "xks", """{"Stores":[{"Path":"/shop","Credentials":[],"Keys":["key"],"Principals":[]}]}""");
-        var files = new EarlierFiles(Layout);
+        Seal("xks/xks.sealed", "xks", KeyStores);
+        Assert.True(FirstReleaseFiles.Exist(Layout));
 
-        var alone = files.Read()!;
+        var local = Convert();
 
         using var root = ServerRoot.Open(At("endpoint/root.key"));
-        var store = Assert.Single(alone.Committed.All(XksStore.Kind));
-        Assert.Equal(("/shop", root.Id, RecordHome.File), (store.Path, store.Machine, alone.Home));
+        var store = Assert.Single(local.Committed.All(XksStore.Kind));
+        Assert.Equal(("/shop", root.Id, RecordHome.File), (store.Path, store.Machine, local.Home));
         Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("endpoint")));
+        Assert.False(FirstReleaseFiles.Exist(Layout));
+    }
 
-        new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
-        Assert.Null(files.Read());
+    [Theory]
+    [InlineData("xks", KeyStores, "endpoint/endpoint.json")]
+    [InlineData("xks", KeyStores, "kms/kms.json")]
+    [InlineData("xks", """{"Stores":[]}""", "other")]
+    [InlineData("xks", "{}", "other")]
+    [InlineData("damaged", KeyStores, "other")]
+    public void File_of_the_proxy_is_ignored_if_it_has_no_stores_or_the_records_are_only_lost(string purpose, string json, string otherFile)
+    {
+        Seal("xks/xks.sealed", purpose, json);
+        Put(otherFile);
 
+        Assert.False(FirstReleaseFiles.Exist(Layout));
+    }
+
+    [Fact]
+    public void Files_in_a_folder_that_the_servers_can_write_are_ignored()
+    {
+        Guest.SkipWithoutAcls();
         Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
-        Assert.Single(files.Read()!.Committed.All(XksStore.Kind));
+
+        SharedFolder.Share(At("endpoint"), UnixUser.Own, Guest.Id, canWrite: true);
+
+        Assert.False(FirstReleaseFiles.Exist(Layout));
+    }
+
+    [Theory]
+    [InlineData("endpoint/root.key", "other")]
+    [InlineData("endpoint/sessions.key", "endpoint/sessions.key")]
+    public void Sessions_stay_valid_under_their_own_key_or_else_the_root_key(string keyFile, string added)
+    {
+        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
+        Put(added, new string('k', 32));
+        var key = File.ReadAllBytes(At(keyFile));
+
+        Assert.Equal(key, Assert.Single(Convert().Committed.All(SessionKey.Kind)).Key);
+    }
+
+    [Theory]
+    [InlineData("other", "customer\nits key\n")]
+    [InlineData("endpoint", "own\nown key\n")]
+    public void Endpoint_keeps_its_names_and_origins_and_prefers_its_own_ca(string folderOfCa, string authority)
+    {
+        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
+        new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 2226, "xx-test-1", PlainHttp: false) { Names = "name", Origins = "origin" });
+        Put("customer/customerCA.crt", "customer");
+        Put("customer/customerCA.key", "its key");
+        Put($"{folderOfCa}/authority.crt", "own");
+        Put($"{folderOfCa}/authority.key", "own key");
+
+        var records = Convert().Committed;
+
+        string[] settings = [Setting.EndpointNames, Setting.EndpointOrigins, Setting.EndpointAuthority];
+        Assert.Equal(["name", "origin", authority], settings.Select(name => Setting.Read(records, name)));
+    }
+
+    [Fact]
+    public void Restored_files_are_converted_where_they_wait()
+    {
+        Seal("restored-kms/endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
+        Put("customer/customerCA.crt", "customer");
+        Put("customer/customerCA.key", "its key");
+
+        DirectoryMigrations.RunOnRestored(Layout);
+
+        var records = new EndpointFiles(Layout.RestoredKms).Records.Read();
+        Assert.Equal("111122223333", Assert.Single(records.Identities()!.Accounts));
+        Assert.Equal("customer\nits key\n", Setting.Read(records, Setting.EndpointAuthority));
+        Assert.False(Has("endpoint"));
     }
 
     [Fact]
@@ -68,7 +131,7 @@ public sealed class EarlierFilesTests : EmptyDeployment
             """
         );
 
-        var records = new EarlierFiles(Layout).Read()!.Committed;
+        var records = Convert().Committed;
 
         ServiceSettings[] services = [new("kmip", machine, 5697), new("vault", machine, 8201) { Region = "xx-west-1", Key = "alias/vault" }];
         Assert.Equal(services, records.All(ServiceSettings.Kind));
@@ -86,7 +149,7 @@ public sealed class EarlierFilesTests : EmptyDeployment
         Seal(isShared ? "endpoint/identities-common.sealed" : "endpoint/unused", "common identities", IdentitiesOf("444455556666"));
         Put(isFrozen ? "endpoint/identities.frozen" : "endpoint/unused");
 
-        var local = new EarlierFiles(Layout).Read()!;
+        var local = Convert();
 
         Assert.Equal((home, isFrozen), (local.Home, local.IsWithdrawn));
         Assert.Equal(isFrozen ? "444455556666" : "111122223333", Assert.Single(local.Committed.Identities()!.Accounts));
@@ -94,72 +157,16 @@ public sealed class EarlierFilesTests : EmptyDeployment
     }
 
     [Fact]
-    public void Sessions_stay_valid_under_their_own_key_or_else_the_root_key()
+    public void Conversion_leaves_no_secret_of_the_endpoint_in_use()
     {
-        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
-        var files = new EarlierFiles(Layout);
-        Assert.Equal(File.ReadAllBytes(At("endpoint/root.key")), Assert.Single(files.Read()!.Committed.All(SessionKey.Kind)).Key);
-
-        Put("endpoint/sessions.key", new string('k', 32));
-
-        Assert.Equal(File.ReadAllBytes(At("endpoint/sessions.key")), Assert.Single(files.Read()!.Committed.All(SessionKey.Kind)).Key);
-    }
-
-    [Theory]
-    [InlineData(0, 0, false, true)]
-    [InlineData(0, 1, false, false)]
-    [InlineData(0, 1, true, true)]
-    [InlineData(1, 0, true, false)]
-    public void Files_stay_until_the_records_have_replaced_them(long revision, long version, bool hasKms, bool stay)
-    {
-        Put("endpoint/identities.sealed");
-        var earlier = new EarlierReleases(Layout);
-
-        earlier.RetireIfImported(LocalRecords.Empty with { Revision = revision, Version = version }, hasKms);
-
-        Assert.Equal(stay, earlier.HasEndpointFiles);
-    }
-
-    [Fact]
-    public void Endpoint_keeps_its_names_and_origins_and_prefers_its_own_ca()
-    {
-        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
-        new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 2226, "xx-test-1", PlainHttp: false) { Names = "name", Origins = "origin" });
-        Put("customer/customerCA.crt", "customer");
-        Put("customer/customerCA.key", "its key");
-
-        Assert.Equal("name origin customer\nits key\n", $"{Read(Setting.EndpointNames)} {Read(Setting.EndpointOrigins)} {Read(Setting.EndpointAuthority)}");
-
-        Put("endpoint/authority.crt", "own");
-        Put("endpoint/authority.key", "own key");
-        Assert.Equal("own\nown key\n", Read(Setting.EndpointAuthority));
-
-        string? Read(string name) => Setting.Read(new EarlierFiles(Layout).Read()!.Committed, name);
-    }
-
-    [Fact]
-    public void Retire_leaves_no_secret_of_the_endpoint_in_use()
-    {
+        new EndpointFiles(Layout).Records.Update(local => local with { Revision = 1 });
         var names =
             "identities.sealed identities-common.sealed identities.frozen sessions.key console-logins.sealed authority.crt authority.key authority.shared";
         string[] files = [Put("kmip/kmip.sealed"), .. names.Split(' ').Select(name => Put($"endpoint/{name}"))];
 
-        new EarlierFiles(Layout).Retire();
+        Convert();
 
         Assert.All(files, file => Assert.Equal((false, true), (Has(file), Has(file + ".imported"))));
-    }
-
-    [Fact]
-    public void Servers_count_as_an_earlier_release_only_without_a_socket_for_records()
-    {
-        var earlier = new EarlierReleases(Layout);
-        using var servers = new UnixSocketServer(Layout.ServersSocket, backlog: 8);
-        Refused("still run an earlier release", earlier.RequireUnused);
-        var refusal = Assert.Throws<RefusalException>(earlier.RequireUnused);
-        Assert.Equal($"strongroom up --dir {Layout.Root}", refusal.Remedy);
-
-        using var records = new UnixSocketServer(Layout.RecordsSocket, backlog: 8);
-        earlier.RequireUnused();
     }
 
     [Fact]
@@ -167,7 +174,7 @@ public sealed class EarlierFilesTests : EmptyDeployment
     {
         Seal("endpoint/identities.sealed", "other", IdentitiesOf("111122223333"));
 
-        Assert.Throws<IdentityException>(() => new EarlierFiles(Layout).Read());
+        Assert.Throws<IdentityException>(() => Convert());
     }
 
     [Fact]
@@ -181,7 +188,7 @@ public sealed class EarlierFilesTests : EmptyDeployment
             "Password":"p","Stores":[{"Path":"/shop","Credentials":[],"Keys":["key"],"Principals":[]}]}
             """
         );
-        new EndpointFiles(Layout).CreateFolder();
+        Convert();
 
         new XksSetup(Layout, TimeProvider.System).Move(IPAddress.Loopback, IPAddress.IPv6Loopback);
 
@@ -195,7 +202,7 @@ public sealed class EarlierFilesTests : EmptyDeployment
         Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
         Put("endpoint/identities.frozen");
 
-        var records = new EarlierFiles(Layout).Read()!.Committed;
+        var records = Convert().Committed;
 
         Assert.Equal("111122223333", Assert.Single(records.Identities()!.Accounts));
     }
@@ -206,7 +213,7 @@ public sealed class EarlierFilesTests : EmptyDeployment
         Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
         var machine = Seal("endpoint/console-logins.sealed", "console-logins", """{"logins":[{"user_id":"AIDA1"}]}""");
 
-        var writes = RecordSet.Empty.WritesTo(new EarlierFiles(Layout).Read()!.Committed);
+        var writes = RecordSet.Empty.WritesTo(Convert().Committed);
 
         var login = Assert.Single(writes, write => write.Path == $"console-logins/AIDA1/{machine}");
         Assert.Equal($$"""{"user_id":"AIDA1","machine":"{{machine}}"}""", Encoding.UTF8.GetString(login.Content!));
@@ -217,22 +224,15 @@ public sealed class EarlierFilesTests : EmptyDeployment
     {
         Put("endpoint/identities.sealed");
 
-        Assert.Throws<IdentityException>(() => new EarlierFiles(Layout).Read());
+        Assert.Throws<IdentityException>(() => Convert());
 
         Assert.False(Has("endpoint/root.key"));
     }
 
-    [Fact]
-    public void Files_still_count_when_their_retirement_fails_halfway()
+    private LocalRecords Convert()
     {
-        Put("endpoint/identities.sealed");
-        Put("kmip/kmip.sealed");
-        Put("kmip/kmip.sealed.imported/obstacle");
-        var files = new EarlierFiles(Layout);
-
-        Assert.NotNull(Record.Exception(files.Retire));
-
-        Assert.True(files.Exist);
+        FirstReleaseFiles.Convert(Layout, Layout);
+        return new EndpointFiles(Layout).Records.Local;
     }
 
     private static string IdentitiesOf(string account) => $$"""{"format":1,"accounts":["{{account}}"],"users":[]}""";
