@@ -92,12 +92,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             var lacksNames = sharedNames.Except(record.AllNames).Any();
             var withSharedNames = lacksNames ? record with { Names = string.Join(',', record.AllNames.Union(sharedNames)) } : record;
 
-            bool IsUpgradingFrom01() => Setting.Read(local.Committed, Setting.CommonIdentities) is not null;
-            bool HasDeploymentsCa() => local.Revision > 0 || (local.Home != RecordHome.File && IsUpgradingFrom01());
-
             // After `--new-ca` on another machine, this endpoint keeps its certificate until its clients have the new CA.
             var hasNewNames = withSharedNames != record;
-            var needsCertificate = record.AwaitsCertificate ? HasDeploymentsCa() : hasNewNames && Authority.IsInUse;
+            var needsCertificate = record.AwaitsCertificate ? local.Revision > 0 : hasNewNames && Authority.IsInUse;
             if (needsCertificate)
             {
                 var certified = Authority.HasInstalled(record.Address) ? record : IssueCertificate(withSharedNames);

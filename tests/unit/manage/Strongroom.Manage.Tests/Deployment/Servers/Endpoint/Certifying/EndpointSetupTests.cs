@@ -328,15 +328,13 @@ public sealed class EndpointSetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData(RecordHome.SharedKms, "yes", false)]
-    [InlineData(RecordHome.SharedKms, null, true)]
-    [InlineData(RecordHome.File, "yes", true)]
-    public void Follow_ends_the_wait_when_a_KMS_has_common_identities(RecordHome home, string? common, bool awaits)
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    public void Follow_ends_the_wait_when_the_KMS_has_imported_the_records(long revision, bool awaits)
     {
         _setup.CreateIfMissing(_address);
         _setup.MarkAwaitsCertificate();
-        var records = Setting.Write(_files.Records.ReadNewest(), Setting.CommonIdentities, common);
-        _files.Records.Update(local => local with { Committed = records, Home = home });
+        _files.Records.Update(local => local with { Revision = revision });
 
         _setup.SyncWithRecords();
 
