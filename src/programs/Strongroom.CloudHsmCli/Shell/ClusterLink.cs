@@ -1,8 +1,6 @@
 using System.Reflection;
-using System.Security.Cryptography;
 using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Logins;
-using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Shell;
 
@@ -28,15 +26,17 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     /// <summary>Returns the read-write session in which this program manages keys.</summary>
     public async Task<HsmSession> SessionAsync(CancellationToken cancel) => _session ??= await Client.OpenSessionAsync(readWrite: true, cancel);
 
-    public Task LogInAsync(Credentials credentials, CancellationToken cancel) =>
-        LogInWithAnyFormAsync(credentials, password => Client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
+    public async Task LogInAsync(Credentials credentials, CancellationToken cancel)
+    {
+        await Client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, credentials.Password, cancel);
+        Login = credentials.Identity;
+    }
 
-    public Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel) =>
-        LogInWithAnyFormAsync(
-            credentials,
-            password => Client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel),
-            cancel
-        );
+    public async Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel)
+    {
+        await Client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, credentials.Password, challenge, signature, cancel);
+        Login = credentials.Identity;
+    }
 
     public async Task LogOutAsync(CancellationToken cancel)
     {
@@ -47,21 +47,6 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
 
     // Closing the connection also ends the session and the login.
     public ValueTask DisposeAsync() => Client.DisposeAsync();
-
-    // Tries the Unicode forms of the password, because earlier releases may have stored it in another form.
-    private async Task LogInWithAnyFormAsync(Credentials credentials, Func<byte[], Task> login, CancellationToken cancel)
-    {
-        var forms = TypedText.FormsOf(credentials.Password.Span);
-        try
-        {
-            await PasswordForms.TryAsync(Client, forms, TypedText.FormsOf, login, cancel);
-            Login = credentials.Identity;
-        }
-        finally
-        {
-            Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));
-        }
-    }
 
     private static HsmClientOptions BuildClientOptions(ClusterConfiguration cluster, IReadOnlyList<HostAndPort> hsms) =>
         new()

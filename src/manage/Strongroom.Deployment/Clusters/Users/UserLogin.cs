@@ -1,4 +1,5 @@
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Users;
@@ -35,7 +36,7 @@ public static class UserLogin
                 user.MultiFactor && user.Role == (ulong)role && string.Equals(user.Name, name, StringComparison.OrdinalIgnoreCase)
             );
             Func<byte[], Task> login = hasSecondFactor ? LoginWithSignatureAsync : LoginWithPasswordAsync;
-            await PasswordForms.TryAsync(client, passwords, TypedText.FormsOf, login, cancel);
+            await SendPasswordAsync(passwords, login);
             return client;
         }
         catch
@@ -62,5 +63,33 @@ public static class UserLogin
         {
             throw new RefusalException($"{name} is an auditor, and this needs an admin.");
         }
+    }
+
+    // The HSM tries the Unicode forms of the password that it gets, as one attempt. So send the form from which it derives most of
+    // the others. Only the undecoded bytes of a file in UTF-16 need a second attempt.
+    private static async Task SendPasswordAsync(byte[][] forms, Func<byte[], Task> login)
+    {
+        var asTyped = forms.MaxBy(sent => forms.Count(other => HsmDerives(sent, other)))!;
+        try
+        {
+            await login(asTyped);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect && !HsmDerives(asTyped, forms[^1]))
+        {
+            await login(forms[^1]);
+        }
+    }
+
+    private static bool HsmDerives(byte[] sent, byte[] other)
+    {
+        if (sent == other)
+        {
+            return true;
+        }
+
+        var derived = TypedText.FormsOf(sent);
+        var contains = Array.Exists(derived, form => form.SequenceEqual(other));
+        TypedText.ClearForms(derived, except: null);
+        return contains;
     }
 }

@@ -49,21 +49,25 @@ public sealed class UserLoginTests : IAsyncDisposable
         await Assert.ThrowsAsync<RefusalException>(() => UserLogin.RequireAdminAsync(_site.Admin, "CARL", Cancel));
     }
 
-    [Fact]
-    public async Task Login_tries_the_next_form_of_the_password_when_the_hsm_is_old()
+    // The forms are those of a file in NFC, in NFD, with a byte-order mark, and in UTF-16.
+    [Theory]
+    [InlineData("\u00FC", "\u00FC")]
+    [InlineData("\u00FC u\u0308", "u\u0308")]
+    [InlineData("\u00FC u\u0308 \uFEFFu\u0308", "\uFEFFu\u0308")]
+    [InlineData("u u\0", "u u\0")]
+    public async Task Login_sends_only_forms_that_the_hsm_does_not_derive(string forms, string expected)
     {
-        _site.Hsm.On((GetClusterInfoRequest _) => new GetClusterInfoReply("", "", 0, "", false, "", "0.7.0"));
+        List<string> sent = [];
         _site.Hsm.On<LoginRequest, LoginReply>(request =>
         {
-            var pin = Encoding.UTF8.GetString(request.Pin.Span);
-            _site.Note(pin);
-            return pin == "bob:second" ? new LoginReply(new byte[1], 3600) : throw new HsmRefusedException("", Ckr.PinIncorrect, "wrong");
+            sent.Add(Encoding.UTF8.GetString(request.Pin.Span)["bob:".Length..]);
+            throw new HsmRefusedException("", Ckr.PinIncorrect, "wrong");
         });
-        byte[][] forms = ["first"u8.ToArray(), "second"u8.ToArray()];
+        byte[][] passwords = [.. forms.Split(' ').Select(Encoding.UTF8.GetBytes)];
 
-        await using var client = await UserLogin.LoginAsync(_site.Connect(), Role.Admin, "bob", forms, null!, Cancel);
+        await Assert.ThrowsAsync<HsmRefusedException>(() => UserLogin.LoginAsync(_site.Connect(), Role.Admin, "bob", passwords, null!, Cancel));
 
-        Assert.Equal("bob:first; bob:second", _site.Calls);
+        Assert.Equal(expected, string.Join(' ', sent));
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
