@@ -15,11 +15,15 @@ public static class Jwk
     /// <param name="secretType">The CKK_ number for an "oct" key.</param>
     public static ClearKey Read(string path, byte[] file, ulong secretType)
     {
+        if (SavedText.FaultOf(file) is { } fault)
+        {
+            throw new KeyFileException($"Cannot read {path}: {fault}");
+        }
+
         var members = new Dictionary<string, byte[]>();
         var text = SavedText.ToUtf8(file);
         try
         {
-            JsonComments.Blank(text);
             ReadMembers(path, text, members);
             byte[] Require(string name) =>
                 members.TryGetValue(name, out var encoded)
@@ -60,7 +64,15 @@ public static class Jwk
     // The text is a single key, or a JWK set (RFC 7517, section 5) with one key in its array "keys".
     private static void ReadMembers(string path, byte[] text, Dictionary<string, byte[]> members)
     {
-        var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true });
+        var json = new Utf8JsonReader(
+            text,
+            new JsonReaderOptions
+            {
+                MaxDepth = 8,
+                AllowTrailingCommas = true,
+                CommentHandling = JsonCommentHandling.Skip,
+            }
+        );
         string? name = null;
         var isSet = false;
         var keyCount = 0;

@@ -34,7 +34,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         if (hasFoundNothing && !hasAliases && !_hasReported)
         {
             var otherParts = string.Join(", ", _otherParts.Select(other => other.What).Distinct().Take(10));
-            var content = _otherParts is [] ? "in a known format" : $"but only: {otherParts}";
+            var advice = SavedText.FaultOf(bytes) is null ? "" : "; if it is text, save it as UTF-8";
+            var content = _otherParts is [] ? $"in a known format{advice}" : $"but only: {otherParts}";
             skip(new(WholeFile, path, $"it contains no private key or certificate {content}"));
             return;
         }
@@ -140,7 +141,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             return;
         }
 
-        var encrypted = EncryptedPem.FindBlocks(pem.Text);
+        var encrypted = EncryptedPem.FindBlocks(pem.Text).FindAll(block => !block.Contains('\\')); // The others are reported below.
         foreach (var block in encrypted)
         {
             ReadOrReport(WholeFile, path, () => AddDecrypted(_label, EncryptedPem.Decrypt(block, passphrase)));
@@ -157,7 +158,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         if (hasUnreadBlock)
         {
             var isPgp = pem.Text.Contains("BEGIN PGP", StringComparison.Ordinal);
-            var reason = isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged";
+            var advice = pem.Text.Contains('\\') ? ", or has other escapes than those of JSON; save it with real line breaks" : "";
+            var reason = isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : $"one of its PEM blocks is damaged{advice}";
             throw new KeyFileException(reason) { IsDamage = !isPgp };
         }
     }

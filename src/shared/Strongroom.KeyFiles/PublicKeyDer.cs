@@ -23,7 +23,7 @@ public static class PublicKeyDer
                 [var only] => AttributesOf(only),
                 [] when contents.Keys is not [] => throw new KeyFileException("it has a private key. Write its public key with `openssl pkey -pubout`"),
                 [] when contents.Certificates is not [] => throw new KeyFileException("it has a certificate. Write its key with `openssl x509 -noout -pubkey`"),
-                [] => throw new KeyFileException(skipped.Find(entry => entry.IsDamaged)?.Reason ?? "it has none in PEM or DER"),
+                [] => throw new KeyFileException(skipped.Find(entry => entry.IsDamaged)?.Reason ?? "it has none in PEM or DER. If it is PEM, save it as UTF-8"),
                 var several => throw new KeyFileException($"it has {several.Count} public keys. Save each in its own file"),
             };
             var type = BitConverter.ToUInt64(attributes[0].Value!.Value.Span); // CKA_KEY_TYPE comes first.

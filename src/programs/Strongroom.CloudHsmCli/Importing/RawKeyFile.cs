@@ -14,8 +14,9 @@ internal static class RawKeyFile
 
     private const int MinKeySize = 16;
 
-    private static readonly SearchValues<byte> Hexadecimal = SearchValues.Create("0123456789abcdefABCDEF \t\r\n"u8);
-    private static readonly SearchValues<byte> Base64Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_"u8);
+    // Both allow zeros, so that digits in UTF-16 without a byte-order mark don't become a key.
+    private static readonly SearchValues<byte> Hexadecimal = SearchValues.Create("0123456789abcdefABCDEF \t\r\n\0"u8);
+    private static readonly SearchValues<byte> Base64Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_\0"u8);
     private static readonly Dictionary<string, int[]> Lengths = new() { ["aes"] = [16, 24, 32], ["des3"] = [24] };
 
     /// <summary>Checks that the file can be a key of this kind. Returns a note for the user if it is text.</summary>
@@ -37,7 +38,7 @@ internal static class RawKeyFile
             RequireLength(path, file.Length, kind, lengths);
         }
 
-        if (!IsText(file.TrimEnd((byte)0), asUtf8.AsSpan().TrimEnd((byte)0)))
+        if (!IsText(asUtf8.AsSpan().TrimEnd((byte)0)))
         {
             return [];
         }
@@ -52,17 +53,17 @@ internal static class RawKeyFile
     // Refuses a key in hexadecimal or Base64. A random key practically never consists only of those characters.
     private static void RefuseEncodedKey(string path, int fileSize, ReadOnlySpan<byte> asUtf8, int[] lengths)
     {
-        var text = asUtf8.TrimEnd((byte)0).Trim(" \t\r\n\"'"u8);
-        if (text.Length >= MinKeySize && !text.ContainsAnyExcept(Hexadecimal))
+        var text = asUtf8.Trim(" \t\r\n\"'\0"u8);
+        if (text.Length - text.Count((byte)0) >= MinKeySize && !text.ContainsAnyExcept(Hexadecimal))
         {
             // xxd can't read UTF-16 or a byte-order mark, so tr must strip those first.
-            var isPlainUtf8 = asUtf8.Length == fileSize;
+            var isPlainUtf8 = asUtf8.Length == fileSize && !text.Contains((byte)0);
             var decoder = isPlainUtf8 ? $"xxd -r -p {path}" : $"tr -cd 0-9a-fA-F < {path} | xxd -r -p";
             throw Refusal("hexadecimal digits", decoder);
         }
 
-        var digits = text.TrimEnd((byte)'=');
-        var decodedSize = digits.Length * 3 / 4;
+        var digits = text.TrimEnd("=\0"u8);
+        var decodedSize = (digits.Length - digits.Count((byte)0)) * 3 / 4;
         if (decodedSize >= MinKeySize && !digits.ContainsAnyExcept(Base64Digits))
         {
             throw Refusal("Base64", digits.ContainsAny("-_"u8) ? $"basenc --base64url -di {path}" : $"base64 -di {path}");
@@ -84,40 +85,7 @@ internal static class RawKeyFile
         }
     }
 
-    // Random bytes are often valid Latin-1 and nearly always valid UTF-16, so these encodings need more evidence than UTF-8.
-    private static bool IsText(ReadOnlySpan<byte> file, ReadOnlySpan<byte> asUtf8)
-    {
-        var hasUtf16Mark = file is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..];
-        if (!hasUtf16Mark && IsPrintable(file) && (Utf8.IsValid(file) || IsLatin1(file)))
-        {
-            return true;
-        }
-
-        // asUtf8 is the file converted to UTF-8. There, the alphabets from Latin to Arabic use only bytes below 0xE0.
-        var isAlphabetic = hasUtf16Mark && CountBytesAtLeast(0xE0, asUtf8) == 0;
-        var isMostlyAscii = CountBytesAtLeast(0x80, asUtf8) <= asUtf8.Length / 2;
-        return IsPrintable(asUtf8) && Utf8.IsValid(asUtf8) && (isAlphabetic || isMostlyAscii);
-    }
-
-    // Whether the text is mostly ASCII. One in 14,000 random 16-byte keys also passes, but that only prints a note.
-    private static bool IsLatin1(ReadOnlySpan<byte> text)
-    {
-        var nonAscii = CountBytesAtLeast(0x80, text);
-        return nonAscii < text.Length && nonAscii <= Math.Max(2, text.Length / 6);
-    }
-
-    private static int CountBytesAtLeast(byte minValue, ReadOnlySpan<byte> text)
-    {
-        var count = 0;
-        foreach (var value in text)
-        {
-            count += value >= minValue ? 1 : 0;
-        }
-
-        return count;
-    }
-
-    // Whether the text has no control characters except white space (9 to 13).
-    private static bool IsPrintable(ReadOnlySpan<byte> text) =>
-        !text.IsEmpty && !text.ContainsAnyInRange((byte)0, (byte)8) && !text.ContainsAnyInRange((byte)14, (byte)31);
+    // Whether the bytes are UTF-8 without control characters, except white space (9 to 13).
+    private static bool IsText(ReadOnlySpan<byte> text) =>
+        !text.IsEmpty && Utf8.IsValid(text) && !text.ContainsAnyInRange((byte)0, (byte)8) && !text.ContainsAnyInRange((byte)14, (byte)31);
 }

@@ -180,12 +180,9 @@ public sealed class PrivateKeyFormsTests : IDisposable
         string[] forms =
         [
             pem.ReplaceLineEndings(@"\n"),
-            pem.ReplaceLineEndings(@"\\n"),
             $"KEY={pem.ReplaceLineEndings(@"\r\n")}",
             $"KEY='{pem.Trim()}'",
             $"KEY={pem}",
-            "key=" + pem.ReplaceLineEndings("\\n\\\n"),
-            "key = " + pem.Replace("=", @"\=", StringComparison.Ordinal).Replace(":", @"\:", StringComparison.Ordinal).ReplaceLineEndings("\\n\\\r\n  "),
             $"\"{pem.ReplaceLineEndings(@"\n").Replace("/", @"\/", StringComparison.Ordinal).Replace("=", @"\u003d", StringComparison.Ordinal)}\"",
             new JsonObject { ["private_key"] = $"{key.ExportSubjectPublicKeyInfoPem()}\n{pem}" }.ToJsonString(),
         ];
@@ -195,13 +192,44 @@ public sealed class PrivateKeyFormsTests : IDisposable
             using var read = Read("secret1");
             Assert.Equal(key.ExportSubjectPublicKeyInfo(), read.PublicKey);
         });
+
+        // Quoted twice, and as in Java properties.
+        Assert.All([pem.ReplaceLineEndings(@"\\n"), "key=" + pem.ReplaceLineEndings("\\n\\\n")], form =>
+        {
+            File.WriteAllText(Made, form);
+            Assert.Contains("save it with real line breaks", Assert.Throws<KeyFileException>(() => Read("secret1")).Message, StringComparison.Ordinal);
+        });
+    }
+
+    [Theory]
+    [InlineData("utf-8", "", "\n", true)]
+    [InlineData("utf-8", "\uFEFF", " \r\n", true)]
+    [InlineData("utf-16", "\uFEFF", "\r\n", true)]
+    [InlineData("utf-16BE", "\uFEFF", "\r\n", true)]
+    [InlineData("utf-16", "", "\r\n", false)]
+    [InlineData("utf-16BE", "", "\r\n", false)]
+    public void Key_is_read_as_people_save_it_or_refused_with_advice(string encoding, string mark, string lineEnd, bool isRead)
+    {
+        using var key = RSA.Create(RsaKey);
+        (string Text, Action<byte[]> Read)[] formats =
+        [
+            (key.ExportPkcs8PrivateKeyPem(), file => PrivateKeyChoice.Read("", file, () => []).Dispose()),
+            (Convert.ToBase64String(key.ExportPkcs8PrivateKey()) + "\n", file => PrivateKeyChoice.Read("", file, () => []).Dispose()),
+            (key.ExportSubjectPublicKeyInfoPem(), file => PublicKeyDer.Read("", file, [0])),
+            ("{\n\"kty\":\"oct\",\n\"k\":\"a2V5\"\n}", file => Jwk.Read("", file, 0).Dispose()),
+        ];
+        Assert.All(formats, format =>
+        {
+            var refusal = Record.Exception(() => format.Read(Encoding.GetEncoding(encoding).GetBytes(mark + format.Text.ReplaceLineEndings(lineEnd))));
+            Assert.Matches(isRead ? "^$" : "ave it as UTF-8", refusal?.Message ?? "");
+        });
     }
 
     [Theory]
     [InlineData("// old: \"k\":\"AAAA\"\n{\"kty\":\"oct\",\"k\":/* new */\"a2V5\"}")]
     [InlineData("""{"keys":[{"kty":"oct","k":"a2V5",},],}""")]
-    [InlineData("{\"kty\" // type\n:\"oct\",\"k\" /* \" */ :\"a2V5\"}//")]
-    [InlineData("""{"kid":"\"//a/*\\","kty":"oct","k"/**/:"a2V5"}""")]
+    [InlineData("{\"kty\": // type\n\"oct\",\"k\": /* \" */ \"a2V5\"}//")]
+    [InlineData("""{"kid":"\"//a/*\\","kty":"oct","k":/**/"a2V5"}""")]
     public void JWK_can_have_comments_and_trailing_commas(string text)
     {
         using var key = Jwk.Read("", Encoding.UTF8.GetBytes(text), 0);
@@ -212,6 +240,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
     [InlineData("""{"kty":"RSA","n":"AQAB","e":"AQAB"}""", "not a private")]
     [InlineData("""{"kty":"RSA","n":"AQAB","e":"AQAB","d":"AQAB"}""", "with its primes")]
     [InlineData("""{"kty":"EC","crv":"P-256","d":"AQAB"}""", "incomplete")]
+    [InlineData("""{"k"/**/:"a2V5"}""", "on line 1, at byte 5")]
     [InlineData("{\n\"k\":topsecret}", "on line 2")]
     [InlineData("{/*\n*/\"k\":/*/", "on line 2")]
     public void Refusal_of_a_JWK_names_the_cause(string text, string cause) =>

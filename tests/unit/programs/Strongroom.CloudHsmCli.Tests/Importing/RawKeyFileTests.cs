@@ -17,6 +17,7 @@ public sealed class RawKeyFileTests
     [InlineData("aes", "00112233445566778899aabbccddeeff\0", "with: xxd -r -p key > KEY.bin")]
     [InlineData("aes", "0011223344556677", "with: tr -cd 0-9a-fA-F < key | xxd -r -p > KEY.bin", "utf-16")]
     [InlineData("aes", "\uFEFF0011223344556677", "with: tr -cd", "utf-8")]
+    [InlineData("aes", "ABEiM0RVZneImaq7zN3u/w==\r\n", "Base64", "utf-16BE")]
     [InlineData("aes", "seventeen letters", "has 17 bytes; a key of the class aes has 16, 24 or 32")]
     [InlineData("des3", "sixteen letters!", "has 16 bytes; a key of the class des3 has 24")]
     public void File_that_cannot_be_the_raw_key_is_refused(string kind, string file, string cause, string encoding = "ascii") =>
@@ -31,11 +32,9 @@ public sealed class RawKeyFileTests
     [InlineData("generic-secret", "00112233445566778899aabbccddeeff\n")]
     [InlineData("generic-secret", "ABEiM0RVZneImaq7zN3u/w==")]
     [InlineData("generic-secret", "\uFEFFGr\u00FC\u00DFe")]
-    [InlineData("generic-secret", "a\0b\0\r\0\n\0")]
+    [InlineData("generic-secret", "\uFEFFab\r\n", false, "utf-16")]
     [InlineData("aes", "ABEiM0RVZneImaq7zN3u/w==", true)]
     [InlineData("aes", "00112233445566778899aabbccddeeff", true)]
-    [InlineData("aes", "Mein Schl\u00FCssel 1", false, "latin1")]
-    [InlineData("generic-secret", "Gr\u00FC\u00DFe", false, "latin1")]
     [InlineData("aes", "\uFEFFSchl\u00FCssel 1", false, "utf-16")]
     [InlineData("aes", "\uFEFFSchl\u00FCssel \u20AC", false, "utf-16BE")]
     [InlineData("generic-secret", "00112233445566778899aabbccddeeff\0")]
@@ -49,8 +48,8 @@ public sealed class RawKeyFileTests
     [Theory]
     [InlineData("00000000000000000000000000000000")]
     [InlineData("41004e4f505152535455565758595a5b")]
-    [InlineData("fffe4e4f505152535455565758595a5b")]
+    [InlineData("4d65696e205363686cfc7373656c2031")] // Latin-1
     [InlineData("80000000000000000000000000000000")]
     [InlineData("c341e952f7d86b2ae1507ccd39fa44d0")]
-    public void Bytes_get_no_note_even_if_they_are_valid_Utf16(string bytes) => Assert.Empty(RawKeyFile.Check("key", Convert.FromHexString(bytes), "aes"));
+    public void Bytes_that_are_not_UTF8_text_get_no_note(string bytes) => Assert.Empty(RawKeyFile.Check("key", Convert.FromHexString(bytes), "aes"));
 }
