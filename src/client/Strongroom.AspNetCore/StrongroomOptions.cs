@@ -94,6 +94,6 @@ public sealed class StrongroomOptions
             return read(cancel);
         }
 
-        return ValueTask.FromResult(Password ?? File.ReadAllText(PasswordFile!).TrimEnd('\r', '\n'));
+        return ValueTask.FromResult(Password ?? Files.SavedText.ReadFile(PasswordFile!).TrimEnd('\r', '\n'));
     }
 }

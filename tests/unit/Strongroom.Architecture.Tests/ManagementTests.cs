@@ -36,7 +36,7 @@ public sealed partial class ManagementTests
     )]
     private static partial Regex FileAccess();
 
-    [GeneratedRegex(@"\b(IProgress|ControlClient|ChildProcess)\b")]
+    [GeneratedRegex(@"\b(IProgress|ControlClient|ChildProcess)\b|\bProcess\.(Start|Run)")]
     private static partial Regex Orchestration();
 
     [GeneratedRegex(@"""(?:[^""\\\n]|\\.)*""|//.*")]

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Strongroom.Architecture.Tests;
 
 /// <summary>
-/// Management, the servers and <c>strongroom</c> have one way for each of five jobs, in Strongroom.Platform. Each test lists the files that need their own
+/// Management, the servers and <c>strongroom</c> have one way for each of five jobs. Each test lists the files that need their own
 /// code, with the reason. The HSM, the client packages and cloudhsm-cli are not checked.
 /// </summary>
 public sealed class PlumbingTests
@@ -15,9 +15,10 @@ public sealed class PlumbingTests
         select (Path.GetFileNameWithoutExtension(file), File.ReadAllText(file)),
     ];
 
+    /// <summary>An HSM must survive its supervisor, so no program is killed with its parent.</summary>
     [Fact]
-    public void Programs_are_started_by_ChildProcess() =>
-        AssertOnlyIn(@"\bProcess\s*\.Start\(|\bnew Process\b|\bProcess\?? \w+ = new\(|\b(posix_spawn|execv)\w*\(");
+    public void Programs_are_started_by_the_static_methods_of_Process() =>
+        AssertOnlyIn(@"\bnew Process\b|\bProcess\?? \w+ = new\(|\b(posix_spawn|execv)\w*\(|\bKillOnParentExit\b");
 
     [Fact]
     public void Local_sockets_are_opened_by_UnixSocketClient_and_UnixSocketServer() =>

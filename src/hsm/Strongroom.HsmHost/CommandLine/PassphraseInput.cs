@@ -87,7 +87,7 @@ internal static class PassphraseInput
     private static byte[] ReadNewFromPipe()
     {
         using var line = ReadLine();
-        if (SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
+        if (line.Fault is { } fault)
         {
             throw new PassphraseException($"the passphrase can't be read: {fault}");
         }

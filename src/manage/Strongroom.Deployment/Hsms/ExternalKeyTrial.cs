@@ -19,7 +19,7 @@ internal static class ExternalKeyTrial
         // The program has its own time limit.
         string[] unattended = isUnattended ? ["--unattended"] : [];
         var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id), .. unattended]);
-        var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
+        var (exitCode, _, errors) = await ChildProcess.CaptureAsync(start, input: default, cancel);
         return exitCode == 0 ? null : errors.Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
     }
 

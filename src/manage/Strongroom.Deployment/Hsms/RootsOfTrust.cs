@@ -65,6 +65,6 @@ public static class RootsOfTrust
     // Starts the process that removes the HSM's data from the TPM. Returns null if the HSM has none there.
     private static Process? StartTpmRelease(string stateDirectory) =>
         RootOfTrustFiles.OccupiesTpm(stateDirectory)
-            ? ChildProcess.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))
+            ? Process.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))!
             : null;
 }

@@ -36,7 +36,7 @@ public static class RootCaller
         using var requests = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);
         using var answers = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
         start.Environment[Variable] = $"{requests.GetClientHandleAsString()} {answers.GetClientHandleAsString()}";
-        using var process = ChildProcess.Start(start);
+        using var process = Process.Start(start)!;
         requests.DisposeLocalCopyOfClientHandle();
         answers.DisposeLocalCopyOfClientHandle();
         var ended = process.WaitForExitAsync();

@@ -19,7 +19,7 @@ public static class UserCommand
         string[] endWithParent = SystemPrograms.FindSetpriv() is { } setpriv ? [setpriv, "--pdeathsig", "TERM"] : [];
         string[] shell = ["/bin/bash", "-c", LoadEnvironmentAndRun, "strongroom dev", layout.EnvironmentFile];
         string[] command = [.. endWithParent, .. shell, .. words];
-        using var process = ChildProcess.Start(new ProcessStartInfo(command[0], command[1..]));
+        using var process = Process.Start(new ProcessStartInfo(command[0], command[1..]))!;
         using var handle = ProcessHandle.Open(process.Id);
         using var stopping = stop.Register(() => handle?.AskToEnd());
         process.WaitForExit();

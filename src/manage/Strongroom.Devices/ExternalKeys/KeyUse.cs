@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Processes;
+using Strongroom.Files;
 
 namespace Strongroom.Devices.ExternalKeys;
 
@@ -55,6 +56,6 @@ internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, s
             throw new RefusalException($"All users have access to {path}.", "Run chmod o-rw on it.");
         }
 
-        return File.ReadAllText(path);
+        return SavedText.ReadFile(path);
     }
 }

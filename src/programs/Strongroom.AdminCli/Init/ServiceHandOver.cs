@@ -169,6 +169,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
     }
 
-    private static Task<int> RunProgramAsync(string program, string[] arguments, CancellationToken cancel) =>
-        ChildProcess.RunAsync(new ProcessStartInfo(program, arguments), cancel);
+    // A cancellation ends only the wait.
+    private static async Task<int> RunProgramAsync(string program, string[] arguments, CancellationToken cancel) =>
+        (await Process.RunAsync(new ProcessStartInfo(program, arguments), CancellationToken.None).WaitAsync(cancel)).ExitCode;
 }

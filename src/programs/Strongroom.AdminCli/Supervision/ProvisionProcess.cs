@@ -14,7 +14,7 @@ internal sealed class ProvisionProcess : IDisposable
     {
         var start = HsmProgram.StartInfo(["provision", "--steps", _steps.GetClientHandleAsString()]);
         start.RedirectStandardOutput = true;
-        _process = ChildProcess.Start(start);
+        _process = Process.Start(start)!;
         _steps.DisposeLocalCopyOfClientHandle();
     }
 

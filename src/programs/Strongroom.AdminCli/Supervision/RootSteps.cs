@@ -18,7 +18,7 @@ internal static class RootSteps
             RootRequest.RestartEtcd => ["try-restart", LauncherUnit.OfEtcd(layout).NameIn(layout)],
             _ => null,
         };
-        if (arguments is null || await ChildProcess.RunAsync(new ProcessStartInfo("systemctl", arguments), CancellationToken.None) != 0)
+        if (arguments is null || await Process.RunAsync("systemctl", arguments) is not { ExitCode: 0 })
         {
             return false;
         }

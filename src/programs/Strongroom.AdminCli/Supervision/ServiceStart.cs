@@ -178,7 +178,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     private async Task<bool> UnsealAsync(HsmStatus hsm, string file, CancellationToken cancel)
     {
         var start = TerminalHsmCommands.StartInfoWithPassphrase(["unseal", "--detailed-exit-code", "--state", layout.Hsm(hsm.Id)], file);
-        var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
+        var (exitCode, _, errors) = await ChildProcess.CaptureAsync(start, input: default, cancel);
         var cause = errors.Trim().ReplaceLineEndings(" ");
 
         // Somebody may have unsealed the HSM meanwhile. It then refuses the right passphrase, which is not a fault.

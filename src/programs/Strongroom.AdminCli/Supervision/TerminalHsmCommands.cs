@@ -59,13 +59,12 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
             return await simulated.ProvisionAsync(arguments, takesPassphrase, cancel);
         }
 
-        if (takesPassphrase && passphraseFile is not null)
-        {
-            return await ChildProcess.RunAsync(StartInfoWithPassphrase(arguments, passphraseFile), cancel);
-        }
-
         var readsPipe = takesPassphrase && Console.IsInputRedirected;
-        return await ChildProcess.RunAsync(HsmProgram.StartInfo(readsPipe ? [.. arguments, "--passphrase-stdin"] : arguments), cancel);
+        var withoutFile = readsPipe ? [.. arguments, "--passphrase-stdin"] : arguments;
+        var start = takesPassphrase && passphraseFile is not null ? StartInfoWithPassphrase(arguments, passphraseFile) : HsmProgram.StartInfo(withoutFile);
+
+        // A cancellation must not kill the program. Ctrl-C reaches it too, and it may have to restore the terminal.
+        return (await Process.RunAsync(start, CancellationToken.None).WaitAsync(cancel)).ExitCode;
     }
 
     /// <summary>

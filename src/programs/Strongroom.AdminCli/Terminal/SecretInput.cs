@@ -101,7 +101,7 @@ internal static class SecretInput
             );
         }
 
-        if (isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
+        if (isNew && line.Fault is { } fault)
         {
             throw new RefusalException($"Cannot read {origin}: {fault}");
         }

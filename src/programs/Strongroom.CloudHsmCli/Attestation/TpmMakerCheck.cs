@@ -86,12 +86,16 @@ internal sealed class TpmMakerCheck(string caFile)
                 $"--name={name}",
                 "--credential-blob=out",
             ];
-            using var tool = Process.Start(new ProcessStartInfo("tpm2_makecredential", arguments) { WorkingDirectory = folder, RedirectStandardError = true })!;
-            var errors = await tool.StandardError.ReadToEndAsync(cancel);
-            await tool.WaitForExitAsync(cancel);
-            if (tool.ExitCode != 0)
+            var start = new ProcessStartInfo("tpm2_makecredential", arguments)
             {
-                throw new CommandRefusedException($"tpm2_makecredential has failed: {errors.Trim()}");
+                WorkingDirectory = folder,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            };
+            var tool = await Process.RunAndCaptureTextAsync(start, cancel);
+            if (tool.ExitStatus.ExitCode != 0)
+            {
+                throw new CommandRefusedException($"tpm2_makecredential has failed: {tool.StandardError.Trim()}");
             }
 
             // After its header, the file has two fields. Each begins with its length in 2 bytes.

@@ -35,6 +35,9 @@ public sealed class SecretLine : IDisposable
     /// </summary>
     public Memory<byte> SavedBytes { get; }
 
+    /// <summary>Why the line can't be a new secret: it is not valid text. Null if it is. An existing secret can have any bytes.</summary>
+    public string? Fault => SavedText.FaultOf(_saved) ?? (_text.Contains((byte)0) ? "it contains zero bytes. Save it as UTF-8 and try again." : null);
+
     /// <summary>Whether the input had ended, so that not even an empty line was read.</summary>
     public bool IsEndOfInput => _saved.Length == 0;
 
@@ -67,7 +70,7 @@ public sealed class SecretLine : IDisposable
 
         var saved = GC.AllocateUninitializedArray<byte>(length, pinned: true);
         buffer.AsSpan(0, length).CopyTo(saved);
-        var line = new SecretLine(SavedText.ToUtf8(saved), saved);
+        var line = new SecretLine(SavedText.ToUtf8(saved, EncodingOf(saved)), saved);
         if (line.Text.Length <= longest)
         {
             return line;
@@ -83,9 +86,18 @@ public sealed class SecretLine : IDisposable
         CryptographicOperations.ZeroMemory(_saved);
     }
 
+    // Stored secrets depend on this table: 0.11.0 also set them from UTF-16 without a mark. And in a pipe, only the first line has the mark.
+    private static Encoding EncodingOf(ReadOnlySpan<byte> line) =>
+        line switch
+        {
+            [0xFF, 0xFE, ..] or [not 0, 0, ..] => Encoding.Unicode,
+            [0xFE, 0xFF, ..] or [0, not 0, ..] => Encoding.BigEndianUnicode,
+            _ => Encoding.UTF8,
+        };
+
     private static bool EndsWithLineFeed(ReadOnlySpan<byte> read)
     {
-        var (encoding, _) = SavedText.EncodingOf(read);
+        var encoding = EncodingOf(read);
         if (encoding == Encoding.Unicode)
         {
             return read.Length % 2 == 0 && read.EndsWith("\n\0"u8);

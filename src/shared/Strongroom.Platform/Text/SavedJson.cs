@@ -28,7 +28,7 @@ public static class SavedJson
 
     /// <summary>Reads a file.</summary>
     /// <returns>null if the content of the file is <c>null</c></returns>
-    /// <exception cref="JsonException">The content does not fit the type, or is neither UTF-8 nor UTF-16. The message says where and
+    /// <exception cref="JsonException">The content does not fit the type, or is not valid text. The message says where and
     /// why.</exception>
     /// <exception cref="IOException">The file can't be read, or has more than 64 MiB.</exception>
     public static T? Read<T>(string path, JsonTypeInfo<T> type) => Parse(ReadText(path), type);
@@ -72,7 +72,7 @@ public static class SavedJson
         }
     }
 
-    // Throws if the file is not UTF-8 or UTF-16. The message omits the file's name, which callers add.
+    // The message omits the file's name, which callers add.
     private static string ReadText(string path)
     {
         var saved = SavedText.ReadBytes(path, MaxMiB);

@@ -4,40 +4,28 @@ using System.Text;
 namespace Strongroom.Files;
 
 /// <summary>
-/// Reads text as editors and shells save it: UTF-8 or UTF-16, with or without a byte-order mark. Windows editors write the mark, and
-/// PowerShell 5 writes UTF-16 by default. Every program reads its users' text files with this class, so that all of them understand a file
-/// in the same way.
+/// Reads the text files of users: UTF-8, or the encoding that a byte-order mark announces. Windows editors write the mark, and PowerShell 5
+/// writes UTF-16 with it. Other encodings are refused, because replaced letters would change names, and a policy's <c>Deny</c> would not match.
 /// </summary>
 public static class SavedText
 {
     private const int DefaultMaxMiB = 16;
     private const int FirstBufferLength = 4096;
-    private static readonly Encoding Utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
+    private const string Fault = "it is not UTF-8 text. Save it as UTF-8 and try again.";
 
-    /// <summary>Converts a text to UTF-8 without a byte-order mark.</summary>
+    // StreamReader can't replace this list: after a mark it decodes leniently, and it leaves secrets in its buffers.
+    // UTF-32 comes first, because its mark begins with that of UTF-16.
+    private static readonly Encoding[] MarkedEncodings =
+    [
+        Encoding.UTF32,
+        new UTF32Encoding(bigEndian: true, byteOrderMark: true),
+        Encoding.Unicode,
+        Encoding.BigEndianUnicode,
+    ];
+
+    /// <summary>Converts a text to UTF-8 without a byte-order mark. Binary data is allowed: <see cref="FaultOf"/> checks whether it is text.</summary>
     /// <returns>a new pinned array, so that the runtime makes no copies. If the text is secret, the caller must clear it</returns>
-    public static byte[] ToUtf8(ReadOnlySpan<byte> saved)
-    {
-        var (encoding, bomLength) = EncodingOf(saved);
-        var text = saved[bomLength..];
-        if (encoding == Utf8)
-        {
-            return PinnedCopy(text, text.Length);
-        }
-
-        Span<char> chars = GC.AllocateUninitializedArray<char>(encoding.GetMaxCharCount(text.Length), pinned: true);
-        try
-        {
-            chars = chars[..encoding.GetChars(text, chars)];
-            var converted = GC.AllocateUninitializedArray<byte>(Utf8.GetByteCount(chars), pinned: true);
-            Utf8.GetBytes(chars, converted);
-            return converted;
-        }
-        finally
-        {
-            chars.Clear();
-        }
-    }
+    public static byte[] ToUtf8(ReadOnlySpan<byte> saved) => ToUtf8(saved, EncodingOf(saved));
 
     /// <summary>Returns the bytes of a file that a user has named. It reads only once, so the file can be a pipe.</summary>
     /// <returns>a new pinned array. If the file is secret, the caller must clear it</returns>
@@ -75,7 +63,7 @@ public static class SavedText
         }
     }
 
-    /// <summary>Reads a file without secrets.</summary>
+    /// <summary>Reads a text file.</summary>
     /// <exception cref="UnreadableTextException">The file has another encoding.</exception>
     /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
     public static string ReadFile(string path) => DecodeOrThrow(path, ReadBytes(path));
@@ -83,7 +71,7 @@ public static class SavedText
     /// <inheritdoc cref="ReadFile"/>
     public static Task<string> ReadFileAsync(string path, CancellationToken cancel) => ReadFileAsync(path, DefaultMaxMiB, cancel);
 
-    /// <summary>Reads a file without secrets, which has its own limit.</summary>
+    /// <summary>Reads a text file that has its own limit.</summary>
     /// <exception cref="UnreadableTextException">The file has another encoding.</exception>
     /// <exception cref="IOException">The file can't be read, or is longer than the limit.</exception>
     public static async Task<string> ReadFileAsync(string path, int maxMiB, CancellationToken cancel) =>
@@ -93,38 +81,68 @@ public static class SavedText
     /// Reads a file with certificates or public keys. Only its PEM blocks are used. The text around them, for example the name of a
     /// subject, can have any encoding.
     /// </summary>
+    /// <exception cref="UnreadableTextException">The blocks are in UTF-16 without a byte-order mark.</exception>
     /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
-    public static string ReadPemFile(string path) => Decode(ReadBytes(path));
-
-    /// <summary>Returns the bytes of a file with certificates or public keys. It reads only once, so the file can be a pipe.</summary>
-    /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
-    public static byte[] ReadPemOrDerFile(string path) => ReadBytes(path);
+    public static string ReadPemFile(string path) => DecodePem(path, ReadBytes(path));
 
     /// <inheritdoc cref="ReadPemFile"/>
     public static async Task<string> ReadPemFileAsync(string path, CancellationToken cancel) =>
-        Decode(await ReadBytesAsync(path, DefaultMaxMiB, cancel).ConfigureAwait(false));
+        DecodePem(path, await ReadBytesAsync(path, DefaultMaxMiB, cancel).ConfigureAwait(false));
 
-    /// <summary>Returns why a text is neither UTF-8 nor UTF-16, or null if it is one of them.</summary>
-    public static string? FaultOf(ReadOnlySpan<byte> saved) => TextFault.Find(saved);
-
-    // Mark is the byte-order mark's length. Without a mark, a zero in one of the first two bytes means UTF-16,
-    // because no text contains U+0000.
-    internal static (Encoding Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> saved) =>
-        saved switch
-        {
-            [0xEF, 0xBB, 0xBF, ..] => (Utf8, 3),
-            [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
-            [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
-            [not 0, 0, ..] => (Encoding.Unicode, 0),
-            [0, not 0, ..] => (Encoding.BigEndianUnicode, 0),
-            _ => (Utf8, 0),
-        };
-
-    internal static string Decode(byte[] saved)
+    /// <summary>Returns null if the bytes are valid text. Otherwise returns the advice for the user, which quotes none of them.</summary>
+    public static string? FaultOf(ReadOnlySpan<byte> saved)
     {
-        var (encoding, bomLength) = EncodingOf(saved);
-        return encoding.GetString(saved.AsSpan(bomLength));
+        var encoding = EncodingOf(saved);
+        try
+        {
+            _ = Encoding.GetEncoding(encoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback).GetCharCount(saved);
+        }
+        catch (DecoderFallbackException)
+        {
+            return Fault;
+        }
+
+        // UTF-16 without a mark is often valid UTF-8, but full of zeros.
+        return encoding is UTF8Encoding && saved.Contains((byte)0) ? Fault : null;
     }
+
+    internal static byte[] ToUtf8(ReadOnlySpan<byte> saved, Encoding encoding)
+    {
+        var text = WithoutMark(saved, encoding);
+        if (encoding is UTF8Encoding)
+        {
+            return PinnedCopy(text, text.Length);
+        }
+
+        Span<char> chars = GC.AllocateUninitializedArray<char>(encoding.GetCharCount(text), pinned: true);
+        encoding.GetChars(text, chars);
+        var converted = GC.AllocateUninitializedArray<byte>(Encoding.UTF8.GetByteCount(chars), pinned: true);
+        Encoding.UTF8.GetBytes(chars, converted);
+        chars.Clear();
+        return converted;
+    }
+
+    internal static string Decode(ReadOnlySpan<byte> saved)
+    {
+        var encoding = EncodingOf(saved);
+        return encoding.GetString(WithoutMark(saved, encoding));
+    }
+
+    private static Encoding EncodingOf(ReadOnlySpan<byte> saved)
+    {
+        foreach (var encoding in MarkedEncodings)
+        {
+            if (saved.StartsWith(encoding.Preamble))
+            {
+                return encoding;
+            }
+        }
+
+        return Encoding.UTF8;
+    }
+
+    private static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> saved, Encoding encoding) =>
+        saved.StartsWith(encoding.Preamble) ? saved[encoding.Preamble.Length..] : saved;
 
     // A pipe can stay silent for ever. A cancelled caller does not wait for it.
     private static Task<byte[]> ReadBytesAsync(string path, int maxMiB, CancellationToken cancel) =>
@@ -137,6 +155,18 @@ public static class SavedText
         return copy;
     }
 
-    private static string DecodeOrThrow(string path, byte[] saved) =>
-        FaultOf(saved) is { } fault ? throw new UnreadableTextException($"Cannot read {path}: {fault}") : Decode(saved);
+    private static string DecodeOrThrow(string path, byte[] saved)
+    {
+        using var clearedOnExit = new ClearedBytes(saved);
+        return FaultOf(saved) is null ? Decode(saved) : throw Unreadable(path);
+    }
+
+    // Callers refuse a file without blocks, or read it as DER. But they can't tell that zeros have split the blocks' dashes.
+    private static string DecodePem(string path, byte[] saved)
+    {
+        var text = Decode(saved);
+        return text.Contains("-\0-\0-\0-\0-", StringComparison.Ordinal) ? throw Unreadable(path) : text;
+    }
+
+    private static UnreadableTextException Unreadable(string path) => new($"Cannot read {path}: {Fault}");
 }

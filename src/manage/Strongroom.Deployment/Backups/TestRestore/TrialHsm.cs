@@ -68,7 +68,7 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
-        _process = ChildProcess.Start(start);
+        _process = Process.Start(start)!;
         await AwaitStartAsync(_process.StandardError.ReadToEndAsync(CancellationToken.None), cancel);
         await using var control = new ControlClient(Socket);
         await control.UnsealAsync(passphrase, cancel);

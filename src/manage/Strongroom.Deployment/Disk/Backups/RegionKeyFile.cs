@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>An operator's file with a region key in hexadecimal digits.</summary>
@@ -31,7 +29,7 @@ internal sealed class RegionKeyFile(string path)
             throw new RefusalException($"There is no file {path}.");
         }
 
-        return Parse(Encoding.UTF8.GetString(SavedText.ToUtf8(RepeatedInput.Read("bytes", path, file => SavedText.ReadBytes(file)))), path);
+        return Parse(RepeatedInput.Read("region key", path, SavedText.ReadFile), path);
     }
 
     public void Write(string key) => PrivateFile.Write(path, key + "\n");

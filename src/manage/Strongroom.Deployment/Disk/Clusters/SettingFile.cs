@@ -17,7 +17,7 @@ internal static class SettingFile
     /// <exception cref="JsonException">The member is missing, and may not be added.</exception>
     public static void WriteMemberJson(string file, string name, string json, bool mayAdd)
     {
-        var text = SavedText.ToUtf8(File.ReadAllBytes(file));
+        var text = Encoding.UTF8.GetBytes(SavedText.ReadFile(file));
         var (start, end) = FindValue(text, name);
         var isPresent = start < end;
         if (!isPresent && !mayAdd)

@@ -41,13 +41,13 @@ internal sealed class KmipClientFolder(string path)
     {
         try
         {
-            var saved = SavedText.ReadPemOrDerFile(file);
+            var saved = SavedText.ReadBytes(file);
             var text = Encoding.UTF8.GetString(SavedText.ToUtf8(saved));
             return PemEncoding.TryFind(text, out _) ? X509Certificate2.CreateFromPem(text) : X509CertificateLoader.LoadCertificate(saved);
         }
         catch (CryptographicException unreadable)
         {
-            throw new RefusalException($"{file} contains no X.509 certificate in PEM or DER.", inner: unreadable);
+            throw new RefusalException($"{file} contains no X.509 certificate in PEM or DER.", "If it is PEM, save it as UTF-8.", inner: unreadable);
         }
     }
 

@@ -69,7 +69,7 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
         ];
         var start = new ProcessStartInfo(RequireProgram(), ["snapshot", "restore", database, .. options]);
         start.Environment.Clear();
-        var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
+        var (exitCode, _, errors) = await ChildProcess.CaptureAsync(start, input: default, cancel);
         if (exitCode != 0)
         {
             throw new RefusalException(

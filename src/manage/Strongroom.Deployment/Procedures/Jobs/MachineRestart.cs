@@ -33,7 +33,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     public bool IsReload { get; init; }
 
     /// <summary>Starts a process without waiting for it. Tests replace this.</summary>
-    internal Action<ProcessStartInfo> StartInBackground { get; init; } = start => ChildProcess.Start(start).Dispose();
+    internal Action<ProcessStartInfo> StartInBackground { get; init; } = start => Process.Start(start)!.Dispose();
 
     /// <summary>Restarts only this machine, without a job.</summary>
     public async Task RunAsync(CancellationToken cancel)

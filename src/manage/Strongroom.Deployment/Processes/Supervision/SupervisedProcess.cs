@@ -14,19 +14,6 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     /// <summary>How long a program may take to end after SIGTERM before it is killed.</summary>
     public static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(10);
 
-    // $0 is the log file. $1 is the program's oom_score_adj, which determines the order in which the kernel ends processes when memory runs out (proc(5)). The
-    // shell is needed because .NET can't start a program whose output goes to a file, and because the .NET runtime passes copies of this process's descriptors
-    // on to the program. The variables that `env -u` removes were added by the shell. It would take a program whose path has an equals sign for a
-    // variable, so `nice` starts such a program.
-    private const string Script = """
-        exec >>"$0" 2>&1 || exec >/dev/null 2>&1
-        [ "$1" = 0 ] || echo "$1" >/proc/self/oom_score_adj
-        shift
-        for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done
-        case $1 in *=*) set -- /usr/bin/nice -n 0 "$@" ;; esac
-        exec /usr/bin/env -u PWD -u OLDPWD -u SHLVL -u _ "$@"
-        """;
-
     private readonly ChildLog _log = new(program.LogFile);
     private readonly BackOff _backOff = new();
     private bool _hasSucceeded;
@@ -152,7 +139,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         Process started;
         try
         {
-            started = ChildProcess.Start(CreateStartInfo());
+            started = Start();
         }
         catch (Win32Exception error)
         {
@@ -194,20 +181,38 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     private string WithLastLogLine(string how) => _log.ReadLastLine() is { Length: > 0 } line ? $"{how}; last line: {line}" : how;
 
-    private ProcessStartInfo CreateStartInfo()
+    private Process Start()
     {
-        // A program that ends with the supervisor watches its standard input. setsid keeps Ctrl-C from reaching it.
-        var redirection = program.EndsWithParent ? "" : "exec </dev/null; ";
-        string[] command = program.EndsWithParent ? ["setsid", program.File] : [.. program.StandIn ?? [program.File]];
-        var oomScore = program.IsReplaceable ? "500" : "0";
-        string[] arguments = ["-c", redirection + Script, program.LogFile, oomScore, .. command, .. program.Arguments];
-        var start = new ProcessStartInfo("/bin/bash", arguments) { RedirectStandardInput = program.EndsWithParent, WorkingDirectory = "/" };
+        string[] command = [.. program.StandIn ?? [program.File], .. program.Arguments];
+        if (program.IsReplaceable)
+        {
+            // When memory runs out, the kernel ends this program first (proc(5)). .NET can't set the score before the program runs.
+            command = ["/bin/bash", "-c", """echo 500 >/proc/self/oom_score_adj; exec "$0" "$@" """, .. command];
+        }
+        else if (!Path.IsPathRooted(command[0]))
+        {
+            command = ["/usr/bin/env", .. command]; // .NET would search this process's folders, not the program's PATH.
+        }
+
+        // A program that ends with the supervisor watches its standard input. Its own session keeps Ctrl-C from reaching it.
+        using var noInput = program.EndsWithParent ? null : StandardHandles.OpenNull();
+        using var output = StandardHandles.OpenLog(program.LogFile);
+        var start = new ProcessStartInfo(command[0], command[1..])
+        {
+            RedirectStandardInput = program.EndsWithParent,
+            StartDetached = program.EndsWithParent,
+            StandardInputHandle = noInput,
+            StandardOutputHandle = output,
+            StandardErrorHandle = output,
+            InheritedHandles = [],
+            WorkingDirectory = "/",
+        };
         start.Environment.Clear();
         foreach (var (name, value) in program.Environment)
         {
             start.Environment[name] = value;
         }
 
-        return start;
+        return Process.Start(start)!;
     }
 }

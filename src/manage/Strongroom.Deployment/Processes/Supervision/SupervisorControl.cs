@@ -399,15 +399,20 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     }
 
     // The supervisor must not inherit file descriptors, or the pipe of `strongroom up | less` would never close.
-    // This process has extra descriptors from the .NET runtime, and possibly from its shell. So a bash script
-    // redirects the output to the log ($1), closes all descriptors above 2, and then runs the supervisor ($0).
+    // .NET can't set a program's umask. So a shell sets it, creates the log ($1) with it, and becomes the supervisor ($0).
     private Process LaunchSupervisor()
     {
         DevelopmentMode.RequireOff(layout);
-        const string Script =
-            """exec </dev/null >>"$1" 2>&1; for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done; shift; exec "$0" "$@" """;
+        const string Script = """umask 077; exec >>"$1" 2>&1; shift; exec "$0" "$@" """;
         string[] command = [InstalledPrograms.Strongroom, layout.SupervisorLog, "supervise", "--dir", layout.Root];
-        var start = new ProcessStartInfo("bash", ["-c", "umask 077; " + Script, .. command]) { WorkingDirectory = "/" };
-        return ChildProcess.Start(start);
+        using var noInput = StandardHandles.OpenNull();
+        return Process.Start(
+            new ProcessStartInfo("bash", ["-c", Script, .. command])
+            {
+                StandardInputHandle = noInput,
+                InheritedHandles = [],
+                WorkingDirectory = "/",
+            }
+        )!;
     }
 }

@@ -153,11 +153,8 @@ internal sealed class ChangedUnits(Layout layout, TimeProvider time)
     }
 
     // Empty if systemd can't be asked. Only root can do that on a machine without D-Bus.
-    private static async Task<string> AskSystemdAsync(string unit, CancellationToken cancel)
-    {
-        var start = new ProcessStartInfo("systemctl", ["show", "--property=NeedDaemonReload,DropInPaths", unit]);
-        return (await ChildProcess.CaptureAsync(start, input: default, cancel)).Output;
-    }
+    private static async Task<string> AskSystemdAsync(string unit, CancellationToken cancel) =>
+        (await Process.RunAndCaptureTextAsync("systemctl", ["show", "--property=NeedDaemonReload,DropInPaths", unit], cancel)).StandardOutput;
 
     private async Task<ChildReport[]> ListChildrenAsync(CancellationToken cancel) =>
         await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? [];

@@ -178,6 +178,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
 
     internal static ProcessStartInfo CreateStartInfo(string[] command, Dictionary<string, string> variables)
     {
+        // The shell joins both outputs in one pipe, searches the program's own PATH, and tells the caller if the program is missing.
         var start = new ProcessStartInfo("/bin/sh", ["-c", """exec "$0" "$@" </dev/null 2>&1""", .. command]) { RedirectStandardOutput = true };
         foreach (var (name, value) in variables)
         {
@@ -190,7 +191,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     // Runs a program until it ends or the caller leaves. Returns its exit code.
     internal async Task<int> RunAsync(string part, ProcessStartInfo start, NetworkStream caller, Task callerLeft)
     {
-        using var process = ChildProcess.Start(start);
+        using var process = Process.Start(start)!;
         using var handle = ProcessHandle.Open(process.Id);
         _running[process.Id] = part;
         var output = CopyAsync(process.StandardOutput.BaseStream, caller);

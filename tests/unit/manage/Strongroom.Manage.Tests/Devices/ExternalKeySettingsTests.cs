@@ -68,5 +68,26 @@ public sealed class ExternalKeySettingsTests : IDisposable
         Assert.DoesNotContain("hidden", refused.Message + refused.Remedy, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("utf-8", "A=\u00FC", null)]
+    [InlineData("utf-8", "\uFEFFA=\u00FC \r\n\r\n", null)]
+    [InlineData("utf-16", "\uFEFFA=\u00FC\r\n", null)]
+    [InlineData("utf-16", "A=\u00FC\r\n", "Save it as UTF-8")]
+    [InlineData("latin1", "A=\u00FC\n", "Save it as UTF-8")]
+    [InlineData(null, "", "limit of 16 MiB")]
+    public void Variables_are_read_as_people_save_them_or_refused_with_the_cause(string? encoding, string text, string? cause)
+    {
+        var file = encoding is null ? "/dev/zero" : _folder["env"];
+        File.WriteAllBytes(_folder["env"], System.Text.Encoding.GetEncoding(encoding ?? "utf-8").GetBytes(text));
+        var use = new KeyUse(new Layout(_folder.Path), Arn, file, "hsm-abcdefghijk", IsTrial: false);
+        if (cause is null)
+        {
+            Assert.Equal("\u00FC", use.ReadVariables()["A"]);
+            return;
+        }
+
+        Assert.Matches($"{file}: .*{cause}", Assert.ThrowsAny<IOException>(use.ReadVariables).Message);
+    }
+
     public void Dispose() => _folder.Dispose();
 }

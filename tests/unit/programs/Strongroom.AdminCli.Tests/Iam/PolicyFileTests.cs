@@ -40,7 +40,7 @@ public sealed class PolicyFileTests : IDisposable
     [Fact]
     public async Task A_document_in_another_encoding_is_refused() =>
         Assert.Contains(
-            "Windows-1252",
+            "Save it as UTF-8",
             (await Assert.ThrowsAsync<UnreadableTextException>(() => ReadAsync(Encoding.Latin1.GetBytes("{\"Id\": \"Prüfung\"}")))).Message,
             StringComparison.Ordinal
         );

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Strongroom.AdminCli.Tests.CommandOptions;
-using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Tests.Supervision;
 
@@ -24,7 +23,7 @@ internal sealed class ScriptedPrograms : IDisposable
     {
         var text = $"#!/bin/sh\necho \"{name} $*\" >>'{_folder["calls"]}'\n{script}\n";
         var start = new ProcessStartInfo("/bin/sh", ["-c", "printf %s \"$1\" >\"$0\"", _folder[name], text]);
-        Assert.Equal(0, await ChildProcess.RunAsync(start, TestContext.Current.CancellationToken));
+        Assert.Equal(0, (await Process.RunAsync(start, TestContext.Current.CancellationToken)).ExitCode);
         File.SetUnixFileMode(_folder[name], UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 

@@ -103,7 +103,7 @@ public sealed class DeploymentOwnerTests
         using (var output = OutputFile.Open(RealCommands.Parse("backup", "create", "--out", folder["file"]))!)
         {
             output.HandTo(start);
-            Assert.Equal(0, await ChildProcess.RunAsync(start, cancel));
+            Assert.Equal(0, (await Process.RunAsync(start, cancel)).ExitCode);
             output.RenameDraft();
         }
 

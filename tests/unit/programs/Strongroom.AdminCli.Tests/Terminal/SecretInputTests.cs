@@ -26,7 +26,7 @@ public sealed class SecretInputTests : IDisposable
     public void A_new_password_in_another_encoding_is_refused_because_nobody_could_type_it()
     {
         var refusal = Assert.Throws<RefusalException>(() => SecretInput.Read(Save(Encoding.Latin1, "Gehäimnis\n"), "New password", confirm: true));
-        Assert.Contains("Windows-1252", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Save it as UTF-8", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("imnis", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -41,6 +41,17 @@ public sealed class SecretInputTests : IDisposable
         ];
         Assert.Equal(["P\u00E4ssword", "Pa\u0308ssword", "\uFEFFPa\u0308ssword"], forms);
         Assert.Equal([0x50, 0xE4, .. "ssword"u8], Assert.Single(SecretInput.ReadExisting(Save(Encoding.Latin1, "Pässword"), "Password")));
+    }
+
+    [Theory]
+    [InlineData("FFFE5000E4000D000A00", "50C3A4 FFFE5000E4000D00")]
+    [InlineData("5000E4000A00", "50C3A4 5000E400")]
+    [InlineData("005000E4", "50C3A4 005000E4")]
+    public void An_existing_password_in_UTF16_is_tried_as_text_and_as_bytes(string saved, string forms)
+    {
+        File.WriteAllBytes(_folder["password"], Convert.FromHexString(saved));
+
+        Assert.Equal(forms, string.Join(' ', SecretInput.ReadExisting(_folder["password"], "Password").Select(Convert.ToHexString)));
     }
 
     [Theory]

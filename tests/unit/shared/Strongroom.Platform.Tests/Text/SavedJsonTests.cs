@@ -44,7 +44,11 @@ public sealed class SavedJsonTests
     {
         var path = Path.GetTempFileName();
         File.WriteAllBytes(path, Encoding.Latin1.GetBytes("{\"name\":\"Prüfung\"}"));
-        Assert.Contains("Windows-1252", Assert.Throws<JsonException>(() => SavedJson.Read(path, SampleJson.Default.Sample)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Save it as UTF-8",
+            Assert.Throws<JsonException>(() => SavedJson.Read(path, SampleJson.Default.Sample)).Message,
+            StringComparison.Ordinal
+        );
         File.Delete(path);
     }
 }

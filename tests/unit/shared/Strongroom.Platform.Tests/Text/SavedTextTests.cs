@@ -5,6 +5,8 @@ namespace Strongroom.Platform.Tests.Text;
 /// <summary>The same text in every encoding in which people save it.</summary>
 public sealed class SavedTextTests
 {
+    private const string Advice = "it is not UTF-8 text. Save it as UTF-8 and try again.";
+
     private static readonly Encoding[] Encodings =
     [
         new UTF8Encoding(false),
@@ -54,14 +56,61 @@ public sealed class SavedTextTests
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public void Text_is_the_same_with_any_encoding(string encoding, string text, string line)
+    public void Text_and_new_secret_need_UTF8_or_a_mark(string encoding, string text, string line)
     {
         Assert.StartsWith(line, text, StringComparison.Ordinal);
-        Assert.Equal(text, Encoding.UTF8.GetString(SavedText.ToUtf8(Save(encoding, text))));
-        var path = Path.GetTempFileName();
-        File.WriteAllBytes(path, Save(encoding, text));
-        Assert.Equal(text, SavedText.ReadFile(path));
-        File.Delete(path);
+        using var folder = new TemporaryDirectory();
+        var saved = Save(encoding, text);
+        File.WriteAllBytes(folder["file"], saved);
+        using var secret = SecretLine.Read(new MemoryStream(saved), 64)!;
+        if (encoding is "utf-16" or "utf-16BE")
+        {
+            Assert.Equal(Advice, secret.Fault);
+            Assert.Throws<UnreadableTextException>(() => SavedText.ReadFile(folder["file"]));
+            return;
+        }
+
+        Assert.Null(secret.Fault);
+        Assert.Equal(text, Encoding.UTF8.GetString(SavedText.ToUtf8(saved)));
+        Assert.Equal(text, SavedText.ReadFile(folder["file"]));
+    }
+
+    [Theory]
+    [InlineData("utf-32")]
+    [InlineData("utf-32BE")]
+    public void Mark_of_UTF32_is_not_taken_for_that_of_UTF16(string encoding)
+    {
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(folder["file"], "Paßw0rd\n", Encoding.GetEncoding(encoding));
+        using var file = File.OpenRead(folder["file"]);
+        using var secret = SecretLine.Read(file, 64)!;
+
+        Assert.Equal("Paßw0rd\n", SavedText.ReadFile(folder["file"]));
+        Assert.Contains("Save it as UTF-8", secret.Fault, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "", true)]
+    [InlineData("utf-8", "\uFEFF", true)]
+    [InlineData("utf-16", "\uFEFF", true)]
+    [InlineData("utf-16BE", "\uFEFF", true)]
+    [InlineData("latin1", "friendlyName: Prüfung\r\n", true)]
+    [InlineData("utf-16", "", false)]
+    [InlineData("utf-16BE", "", false)]
+    public void Pem_file_is_read_as_people_save_it_or_refused_with_advice(string encoding, string before, bool isRead)
+    {
+        const string Block = "-----BEGIN A----- \r\nAAAA\r\n-----END A-----";
+        using var folder = new TemporaryDirectory();
+        var path = folder["a.pem"];
+        File.WriteAllBytes(path, Encoding.GetEncoding(encoding).GetBytes(before + Block));
+        if (!isRead)
+        {
+            Assert.Equal($"Cannot read {path}: {Advice}", Assert.Throws<UnreadableTextException>(() => SavedText.ReadPemFile(path)).Message);
+            return;
+        }
+
+        var text = SavedText.ReadPemFile(path);
+        Assert.Equal(Block, text[System.Security.Cryptography.PemEncoding.Find(text).Location]);
     }
 
     [Fact]
@@ -100,22 +149,22 @@ public sealed class SavedTextTests
     }
 
     [Theory]
-    [InlineData(
-        new byte[] { (byte)'a', (byte)'\n', (byte)'P', (byte)'r', 0xFC, (byte)'f' },
-        "byte 0xFC on line 2, column 3 is not UTF-8. It was probably saved in Windows-1252"
-    )]
-    [InlineData(new byte[] { (byte)'P', (byte)'r', 0x81, (byte)'f' }, "byte 0x81 on line 1, column 3 is not UTF-8. It was probably saved in a DOS code page")]
-    [InlineData(new byte[] { 0xFF, 0xFE, 0, 0, (byte)'a', 0, 0, 0 }, "it is UTF-32")]
-    [InlineData(new byte[] { 0xFF, 0xFE, (byte)'a', 0, 0x3D, 0xD8, (byte)'b', 0 }, "half a character on line 1, column 2")]
-    [InlineData(new byte[] { 0xFF, 0xFE, (byte)'a', 0, (byte)'b' }, "odd number of bytes")]
-    [InlineData(new byte[] { (byte)'a', (byte)'b', 0, 0xFF }, "it is not a text")]
-    public void Unknown_encoding_is_refused_with_its_position_and_probable_name(byte[] saved, string message)
+    [InlineData("610A5072FC66")] // Windows-1252
+    [InlineData("50728166")] // a DOS code page
+    [InlineData("EFBBBF5072FC66")] // Windows-1252 after the mark of UTF-8
+    [InlineData("FFFE61003DD86200")] // half a character of UTF-16
+    [InlineData("FFFE610062")] // half a unit of UTF-16
+    [InlineData("FFFE0000610000")] // a part of a unit of UTF-32
+    [InlineData("61006200")] // UTF-16 without a mark
+    [InlineData("616200FF")]
+    public void Other_bytes_are_refused_with_the_name_of_the_file(string hex)
     {
-        Assert.Contains(message, SavedText.FaultOf(saved), StringComparison.Ordinal);
-        var path = Path.GetTempFileName();
-        File.WriteAllBytes(path, saved);
-        Assert.StartsWith($"Cannot read {path}: ", Assert.Throws<UnreadableTextException>(() => SavedText.ReadFile(path)).Message, StringComparison.Ordinal);
-        File.Delete(path);
+        using var folder = new TemporaryDirectory();
+        var path = folder["file"];
+        File.WriteAllBytes(path, Convert.FromHexString(hex));
+
+        Assert.Equal($"Cannot read {path}: {Advice}", Assert.Throws<UnreadableTextException>(() => SavedText.ReadFile(path)).Message);
+        Assert.Equal(Advice, Assert.Throws<System.Text.Json.JsonException>(() => SavedJson.ReadNode(path)).Message);
     }
 
     [Fact]

@@ -33,8 +33,8 @@ public static class EtcdVersion
             return null;
         }
 
-        var (_, output, _) = await ChildProcess.CaptureAsync(new ProcessStartInfo(program, ["--version"]), input: default, cancel);
-        var firstLine = output.Split('\n')[0];
+        var answer = await Process.RunAndCaptureTextAsync(program, ["--version"], cancel);
+        var firstLine = answer.StandardOutput.Split('\n')[0];
         var number = firstLine.Split(' ')[^1].Split('-')[0]; // "etcd Version: 3.6.0-rc.1" gives 3.6.0.
         return Version.TryParse(number, out var version) ? version : null;
     }

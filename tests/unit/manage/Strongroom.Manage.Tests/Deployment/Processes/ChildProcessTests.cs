@@ -17,7 +17,7 @@ public sealed class ChildProcessTests
     {
         using var folder = new TemporaryDirectory();
         using var stop = new CancellationTokenSource();
-        var waiting = ChildProcess.CaptureErrorsAsync(Shell($"cd {folder.Path}; sleep 600 & echo $$ $! >draft; mv draft pids; wait"), stop.Token);
+        var waiting = ChildProcess.CaptureAsync(Shell($"cd {folder.Path}; sleep 600 & echo $$ $! >draft; mv draft pids; wait"), input: default, stop.Token);
         await Waiting.UntilAsync(() => File.Exists(folder["pids"]));
         var pids = (await File.ReadAllTextAsync(folder["pids"], Cancel)).Split(' ').Select(pid => int.Parse(pid, CultureInfo.InvariantCulture)).ToArray();
         Assert.All(pids, pid => Assert.NotNull(ProcFiles.ReadStart(pid)));
@@ -45,17 +45,18 @@ public sealed class ChildProcessTests
     {
         using var pipe = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
         await pipe.WriteAsync("7\n"u8.ToArray(), Cancel);
-        Assert.Equal(7, await ChildProcess.RunAsync(Shell($"read code <&{pipe.GetClientHandleAsString()}; exit $code"), Cancel));
+        Assert.Equal(7, (await Process.RunAsync(Shell($"read code <&{pipe.GetClientHandleAsString()}; exit $code"), Cancel)).ExitCode);
         pipe.DisposeLocalCopyOfClientHandle();
     }
 
     [Fact]
-    public Task Missing_program_is_reported() => Assert.ThrowsAsync<Win32Exception>(() => ChildProcess.RunAsync(new("/nonexistent"), Cancel));
+    public Task Missing_program_is_reported() =>
+        Assert.ThrowsAsync<Win32Exception>(() => ChildProcess.CaptureAsync(new("/nonexistent"), input: default, Cancel));
 
     [Fact]
     public async Task Stopped_program_ends_cleanly_when_it_is_resumed()
     {
-        using var process = ChildProcess.Start(Shell("trap 'exit 5' TERM; kill -STOP $$; exit 1"));
+        using var process = Process.Start(Shell("trap 'exit 5' TERM; kill -STOP $$; exit 1"))!;
         using var handle = ProcessHandle.Open(process.Id)!;
         await Waiting.UntilAsync(() => new TurnHolder(process.Id, TurnHolder.StartOf(process.Id), 0).StandsStill);
         Assert.False(ProcFiles.WaitsForDisk(process.Id));

@@ -244,6 +244,19 @@ public sealed class SupervisedProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task Program_without_a_folder_is_found_in_its_own_PATH()
+    {
+        File.CreateSymbolicLink(_folder["named"], "/bin/sh");
+        var program = Shell("echo started") with
+        {
+            File = "named",
+            Environment = new Dictionary<string, string> { ["PATH"] = _folder.Path },
+        };
+
+        Assert.Equal("ended with exit code 0; last line: started", await RunOnceAsync(program));
+    }
+
+    [Fact]
     public async Task Running_stand_in_is_taken_over_and_is_asked_to_end()
     {
         using var standIn = new NamedShell("strongroom", ["serve", "--part", "etcd", _folder.Path]);

@@ -80,7 +80,7 @@ public sealed class OwnCertificateTests : EmptyDeployment
         var chain = $"{leaf.ExportCertificatePem()}\n{intermediate.Pem}";
         Put("own/ca/server.crt", chain);
         Put("own/ca/server.key", key.ExportPkcs8PrivateKeyPem());
-        File.WriteAllBytes(At("own/ca/ca.crt"), Encoding.Unicode.GetBytes(root.Pem));
+        File.WriteAllText(At("own/ca/ca.crt"), root.Pem, Encoding.Unicode);
 
         var own = Open(Served);
 

@@ -50,7 +50,7 @@ public sealed class SupervisorChildrenTests : IDisposable
         {
             await UntilSupervisedAsync(stalled, other);
             using var successor = new NamedShell("strongroom-hsm", arguments);
-            await ChildProcess.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -STOP {stalled.Id}"]), Cancel);
+            await Process.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -STOP {stalled.Id}"]), Cancel);
             await UntilSupervisedAsync(successor, other);
 
             // Otherwise the supervisor would start a real HSM when this shell ends.

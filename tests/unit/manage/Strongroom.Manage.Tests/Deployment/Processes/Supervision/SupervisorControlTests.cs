@@ -332,7 +332,7 @@ public sealed class SupervisorControlTests : IDisposable
     public async Task Restart_lets_a_stopped_program_end_cleanly()
     {
         using var program = new NamedShell("program", []);
-        await ChildProcess.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -STOP {program.Id}"]), Cancel);
+        await Process.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -STOP {program.Id}"]), Cancel);
         await Waiting.UntilAsync(() => new TurnHolder(program.Id, TurnHolder.StartOf(program.Id), 0).StandsStill);
         await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
         supervisor.Children = () => [new("one", ChildState.Running, program.Id, program.IsRunning ? 1 : 2, "")];
@@ -373,7 +373,7 @@ public sealed class SupervisorControlTests : IDisposable
         await clock.NextWaitAsync();
 
         // If the program had got SIGKILL before this signal, its exit code would show that.
-        await ChildProcess.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -USR1 {program.Id}"]), Cancel);
+        await Process.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -USR1 {program.Id}"]), Cancel);
         Assert.NotEqual(NamedShell.Killed, await program.ExitCodeAsync());
         Assert.False(restarting.IsCompleted);
         supervisor.Children = () => [Waits("one") with { Starts = 2 }];
