@@ -12,19 +12,16 @@ internal static class CommandRun
 {
     public static async Task<int> RunAsync(RootCommand root, string[] args, CancellationToken cancel)
     {
-        args = TypedCommand.Normalize(root, TypedCommand.ExpandFiles(args));
+        args = TypedCommand.Normalize(root, PoolCalls.Translate(TypedCommand.ExpandFiles(args)));
         var parsed = root.Parse(args);
         if (TypedCommand.ReportSyntaxError(parsed))
         {
             return 1;
         }
 
-        // Scripts search the help for the options that they use, so piped help also lists the earlier spellings.
-        if (parsed.Action is ExampleHelp help && Console.IsOutputRedirected)
+        if (parsed.Action is ExampleHelp help)
         {
-            var helpCode = help.Invoke(parsed);
-            Console.Out.Write(EarlierSpelling.Describe(root, CalledCommand.NameOf(parsed.CommandResult)));
-            return helpCode;
+            return help.Invoke(parsed);
         }
 
         try

@@ -19,6 +19,4 @@ if (!args.Contains("migrate") && args is not [ConsoleProgram.Name, "run", ..])
 KeypadMode.LeaveUnchanged();
 OwnCommand.Program = CalledCommand.Program;
 PrintedLogs.OfProcess = Environment.GetEnvironmentVariable("STRONGROOM_PRINT_LOGS") == "1" ? new(Console.OpenStandardError()) : null;
-var root = CommandTree.Create();
-OwnCommand.Respell = words => TypedCommand.Normalize(root, words);
-return await CommandRun.RunAsync(root, args, CancellationToken.None);
+return await CommandRun.RunAsync(CommandTree.Create(), args, CancellationToken.None);

@@ -171,7 +171,7 @@ def test_unfinished_bundle_does_not_bring_withdrawn_credentials_back(operator: O
     leaked = operator.issue("create", name, *operator.admin)
     (operator.folder / "password").write_text("another-password\n")
     if withdrawal == "change-password":
-        operator.run("user", withdrawal, "--name", name, "--password-file", "password", *operator.admin)
+        operator.run("user", withdrawal, name, "--password-file", "password", *operator.admin)
     else:
         operator.run("app", withdrawal, name, *operator.admin)
     verb = "create" if withdrawal == "delete" else "rotate"
@@ -262,7 +262,7 @@ def test_change_of_the_crypto_user_names_what_still_works(operator: Operator, ve
     (operator.folder / "password").write_text("another-password\n")
     password = ["--password-file", "password"] if verb == "change-password" else []
 
-    printed = operator.run("user", verb, "--name", name, *password, *operator.admin)
+    printed = operator.run("user", verb, name, *password, *operator.admin)
 
     assert bundle["access_key_id"] in printed and f"app {next_verb}" in printed
     operator.issue("rotate", name, *operator.admin)

@@ -44,7 +44,7 @@ def follow(lab: Lab, status: str, reader: str) -> str:
             for other in lab.members:
                 lab[other].run("strongroom stop")
             machine.dir = find(r"--dir (\S+)", command)
-            command += f" --key {VAULT}/backups.key --store etcd --address {machine.address} {ROOTS}"
+            command += f" --region-key {VAULT}/backups.key --store etcd --address {machine.address} {ROOTS}"
         machine.run(command if " stop " in command else f"{command} --yes {ADMINS}", lab.shares * 2)
     return machine.name
 

@@ -61,10 +61,11 @@ def test_console_trusts_the_given_ca_and_requests_the_given_scopes(site: Folder)
 
 
 def test_renamed_secret_keeps_its_data_key_under_the_given_id(site: Folder) -> None:
-    site.run("vault enable --port", free_port())
+    port = free_port()
+    site.run("vault enable --port", port)
+    url = f"https://{urlsplit(site.env['AWS_ENDPOINT_URL']).hostname}:{port}"
     site.run("vault secret create 1 --mount db --kms-key", site.create_kms_key())
     token = {"X-Vault-Token": site.json("vault token create db --user admin")["token"]}
-    url = site.json("vault list")["url"]
 
     def read(secret: str) -> web.Answer:
         return web.request(f"{url}/v1/db/data/{secret}", trusting(site), token)

@@ -36,7 +36,7 @@ def approve(token):
 
 
 def approve_request(code, needs_cas):
-    cas = ["--ceremony", "vault/roots", "--ca", "vault/ca", "--ceremony-passphrase-file", path("roots")] if needs_cas else []
+    cas = ["--ceremony", "vault/roots", "--ca-folder", "vault/ca", "--ceremony-passphrase-file", path("roots")] if needs_cas else []
     for admin, options in (("alice", cas), ("bob", [])):
         subprocess.run(["strongroom", "approve", "--key", f"vault/admins/{admin}.key", "--request", code, *options], check=True, stdout=sys.stderr)
 

@@ -6,9 +6,6 @@ namespace Strongroom.AdminCli.Backups;
 /// <summary>The options that name a backup repository.</summary>
 internal static class BackupRepositoryOptions
 {
-    // The former name of --repository. Journals store it, so that release 0.10.0 can continue them.
-    private const string StoredName = "--from";
-
     public static readonly Option<string?> Repository = new("--repository")
     {
         Description = "the backup repository: a folder, or an S3 location",
@@ -64,7 +61,7 @@ internal static class BackupRepositoryOptions
 
         return
         [
-            StoredName,
+            Repository.Name,
             repository.Store,
             .. OptionWords.Of(Endpoint, repository.S3Endpoint),
             .. OptionWords.Of(SignedFor, repository.Bucket is null ? null : repository.S3Region),

@@ -7,6 +7,7 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Setup.Pods;
 
 namespace Strongroom.AdminCli.Backups;
@@ -14,10 +15,6 @@ namespace Strongroom.AdminCli.Backups;
 /// <summary><c>strongroom restore</c> restores a backup into a new HSM. Only the HSM's program sees its secret.</summary>
 internal static class RestoreCommand
 {
-    // Former names of --drill and --region-key. Journals store them, so that release 0.10.0 can continue them.
-    private const string ReleasedDrillOption = "--without-region-store";
-    private const string ReleasedKeyOption = "--key";
-
     private static readonly Option<string?> Backup = new("--backup")
     {
         Description = "the backup's file. With --repository, the id of a backup in the repository (default: the newest that is whole)",
@@ -180,7 +177,7 @@ internal static class RestoreCommand
                 backupOptions = backupOptions with { WithoutRegionStore = true };
             }
 
-            string[] drillOption = backupOptions.WithoutRegionStore ? [ReleasedDrillOption] : [];
+            string[] drillOption = backupOptions.WithoutRegionStore ? [JournalEntry.DrillOption] : [];
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
             passphrase ??= ReadRootsPassphrase(parsed, pod, ceremony, backup.Cluster);
             var newHsm = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, backupOptions.Address, store).WithTypedOptions(parsed);
@@ -225,7 +222,7 @@ internal static class RestoreCommand
             .. BackupRepositoryOptions.OptionsToRepeat(parsed),
             .. OptionWords.Of(Backup, parsed.GetValue(BackupRepositoryOptions.Repository) is null ? path : parsed.GetValue(Backup)),
             .. OptionWords.Of(parsed, Cluster),
-            .. parsed.GetValue(Key) is { } key ? [ReleasedKeyOption, Path.GetFullPath(key)] : Array.Empty<string>(),
+            .. OptionWords.OfPath(parsed, Key),
             .. OptionWords.OfPath(parsed, RootKey),
             .. OptionWords.Of(Address, parsed.GetValue(Address)?.ToString()),
             .. new[] { WithoutKms, ReplaceEndpoint, Yes }.Where(parsed.GetValue).Select(option => option.Name),

@@ -14,9 +14,7 @@ internal static class MigrateFilesCommand
     private static readonly Option<string?> Label = new("--label") { Description = "the label, if the files contain one private key", HelpName = "LABEL" };
     private static readonly Option<string?> Prefix = new("--label-prefix") { Description = "text to put before every label", HelpName = "TEXT" };
     private static readonly Option<bool> Extractable = new("--extractable") { Description = "let the crypto user export the private keys from the HSM" };
-
-    // This is the default. Scripts for 0.11.0 still pass it.
-    private static readonly Option<bool> NotExtractable = new("--not-extractable") { Hidden = true };
+    private static readonly Option<bool> NotExtractable = new("--not-extractable") { Description = "never let the private keys leave the HSM (the default)" };
 
     public static Command Create() =>
         MigrateCommand.CreateSubcommand(

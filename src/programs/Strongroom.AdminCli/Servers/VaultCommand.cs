@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Iam;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Records;
@@ -88,18 +87,8 @@ internal static class VaultCommand
                     NewId,
                     Machine
                 )
-            ),
-            CreateLegacyList()
+            )
         );
-
-    // Creates the hidden command `vault list`. Scripts for earlier releases read its combined output.
-    private static Command CreateLegacyList()
-    {
-        const string Purpose = "List the URL, tokens and secrets. Prefer `vault token list` and `vault secret list`.";
-        var list = DeploymentCommand.Create("list", Purpose, "strongroom vault token list", List, CommandLineOptions.Json);
-        list.Hidden = true;
-        return list;
-    }
 
     private static async Task ServeAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -156,29 +145,6 @@ internal static class VaultCommand
         if (mount == VaultSecret.RetiredMount && newMount != mount)
         {
             Screen.Warning("If the deletion of its KMS key was scheduled, run `aws kms cancel-key-deletion` and `aws kms enable-key`.");
-        }
-    }
-
-    private static void List(ParseResult parsed)
-    {
-        var record = CreateSetup(parsed).Read();
-        var tokens = TokenRows(parsed, record.Tokens);
-        var secrets = SecretRows(record.Secrets);
-        if (parsed.WantsJson())
-        {
-            var document = new JsonObject
-            {
-                ["url"] = $"https://{record.Listens}",
-                ["tokens"] = Results.ToJson(TokenHeadings, tokens),
-                ["secrets"] = Results.ToJson(SecretHeadings, secrets),
-            };
-            Results.Print(document);
-        }
-        else
-        {
-            Screen.Line($"https://{record.Listens}");
-            Screen.Table(TokenHeadings, tokens);
-            Screen.Table(SecretHeadings, secrets);
         }
     }
 

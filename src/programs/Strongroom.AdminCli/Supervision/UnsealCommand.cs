@@ -16,8 +16,10 @@ internal static class UnsealCommand
 
     private static readonly Option<bool> Yes = new("--yes") { Description = "do not ask if the cluster may have been restored on other machines" };
 
-    // Scripts for 0.11.0 pass it. It changes nothing.
-    private static readonly Option<bool> RequireUnsealed = new("--require-unsealed") { Hidden = true };
+    private static readonly Option<bool> RequireUnsealed = new("--require-unsealed")
+    {
+        Description = "exit with 2 while an HSM waits for more shares (the default)",
+    };
 
     public static Command Create() =>
         DeploymentCommand.Create(

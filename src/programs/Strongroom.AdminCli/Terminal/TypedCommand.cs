@@ -9,7 +9,7 @@ internal static class TypedCommand
     /// <summary>Replaces each <c>@FILE</c> by its words now, because <see cref="Normalize"/> needs them.</summary>
     public static string[] ExpandFiles(string[] words)
     {
-        string[] wordsBeforeEnd = [.. words.TakeWhile(word => word != TypedOption.EndOfOptions)];
+        string[] wordsBeforeEnd = [.. words.TakeWhile(word => word != "--")];
         return [.. wordsBeforeEnd.SelectMany(Expand), .. words[wordsBeforeEnd.Length..]];
 
         static IEnumerable<string> Expand(string word)
@@ -25,7 +25,7 @@ internal static class TypedCommand
         }
     }
 
-    /// <summary>Replaces earlier spellings, and moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
+    /// <summary>Moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
     public static string[] Normalize(Command root, string[] words)
     {
         var command = root;
@@ -35,20 +35,10 @@ internal static class TypedCommand
         for (; index < words.Length; index++)
         {
             var word = words[index];
-            var path = string.Join(' ', [.. names, word]);
-            if (EarlierSpelling.Synonyms.GetValueOrDefault(path) is { } presentPath)
-            {
-                return Normalize(root, [.. presentPath.Split(' '), .. directoryWords, .. words[(index + 1)..]]);
-            }
-
             if (command.Subcommands.FirstOrDefault(child => child.Name == word) is { } subcommand)
             {
                 command = subcommand;
                 names.Add(word);
-            }
-            else if (EarlierSpelling.All.Any(row => row.Earlier == path))
-            {
-                return EarlierSpelling.Rewrite(root, path, [.. directoryWords, .. words[(index + 1)..]]);
             }
             else if (command.Subcommands.Count > 0 && IsDirOption(word))
             {
@@ -65,7 +55,7 @@ internal static class TypedCommand
             }
         }
 
-        return EarlierSpelling.Rewrite(root, string.Join(' ', names), [.. directoryWords, .. words[index..]]);
+        return [.. names, .. directoryWords, .. words[index..]];
     }
 
     /// <summary>Prints what is wrong with the command line, and returns whether it printed an error.</summary>
@@ -149,7 +139,7 @@ internal static class TypedCommand
         }
 
         var count = first.AsSpan().ContainsAny("=:") ? 1 : 2; // "--dir=DIR" or "--dir DIR"
-        return words.Length > count ? SkipDirectory(words[count..]) : words;
+        return SkipDirectory([.. words.Skip(count)]);
     }
 
     private static bool IsDirOption(string word)

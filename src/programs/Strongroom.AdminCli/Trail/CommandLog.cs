@@ -75,13 +75,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         }
 
         Requester.OfProcess = $"the operator {OperatorName}";
-        var newEvent = CallLog.CreateInternalEvent(
-            OperatorName,
-            "Command",
-            ToPascalCase(EarlierSpelling.EarlierNameOf(name)),
-            [],
-            TimeProvider.System.GetUtcNow()
-        );
+        var newEvent = CallLog.CreateInternalEvent(OperatorName, "Command", EventName.Of(name), [], TimeProvider.System.GetUtcNow());
         var commandLine = $"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd();
         newEvent["additionalEventData"] = new JsonObject
         {
@@ -141,8 +135,6 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
 
     [GeneratedRegex("://[^/ ]*@")]
     private static partial Regex PasswordInUrl();
-
-    private static string ToPascalCase(string command) => string.Concat(command.Split(' ', '-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 
     private static string Truncate(string text) => string.Concat(text.EnumerateRunes().Take(MaxText));
 

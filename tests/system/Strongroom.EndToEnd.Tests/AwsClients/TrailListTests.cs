@@ -30,12 +30,12 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
     {
         var key = Programs.Run("/usr/bin/python3", ["-c", Calls], deployment.Variables).MustSucceed().Output.Trim();
 
-        Assert.Equal(["Decrypt", "DisableKey", "Decrypt"], Operations("--key", "alias/listed")[^3..]);
-        Assert.Equal(["Encrypt"], Operations("--key", key, "--operation", "encrypt", "--user", "admin", "--since", "1d"));
-        Assert.Equal(["Decrypt"], Operations("--key", key, "--result", "Disabled"));
-        Assert.Equal(["Decrypt"], Operations("--key", key, "--failures"));
-        Assert.Empty(Operations("--key", key, "--until", "1d"));
-        Assert.Empty(Operations("--key", key, "--user", "nobody"));
+        Assert.Equal(["Decrypt", "DisableKey", "Decrypt"], Operations("--kms-key", "alias/listed")[^3..]);
+        Assert.Equal(["Encrypt"], Operations("--kms-key", key, "--operation", "encrypt", "--user", "admin", "--since", "1d"));
+        Assert.Equal(["Decrypt"], Operations("--kms-key", key, "--result", "Disabled"));
+        Assert.Equal(["Decrypt"], Operations("--kms-key", key, "--failures"));
+        Assert.Empty(Operations("--kms-key", key, "--until", "1d"));
+        Assert.Empty(Operations("--kms-key", key, "--user", "nobody"));
         deployment.Strongroom("trail", "list", "--since", "soon").MustFail("is not a time");
         Assert.Matches($"key/{key} .* alias/listed\n", deployment.Strongroom("trail", "list", "--kms-key", key, "--failures").MustSucceed().Output);
         Assert.Matches("admin +Decrypt +alias/listed +Disabled", OnTerminal($"strongroom trail list --kms-key {key} --failures"));
@@ -61,15 +61,15 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
             """;
         Programs.Run("/usr/bin/python3", ["-c", Moves], deployment.Variables).MustSucceed();
 
-        Assert.Equal(["Decrypt", "Decrypt"], Operations("--key", "alias/moved", "--operation", "Decrypt"));
+        Assert.Equal(["Decrypt", "Decrypt"], Operations("--kms-key", "alias/moved", "--operation", "Decrypt"));
         Assert.InRange(deployment.Strongroom("trail", "list", "--json", "--kms-key", "alias/moved", "--failures").MustSucceed().Output.Length, 500, 5000);
-        Assert.Empty(Operations("--key", "alias/moved", "--since", "2099-01-01"));
+        Assert.Empty(Operations("--kms-key", "alias/moved", "--since", "2099-01-01"));
 
         string[] newest = ["trail", "list", "--json", "--kms-key", "alias/moved", "--operation", "Decrypt", "--lines", "1"];
         var cut = deployment.Strongroom(newest);
         Assert.Equal(2, cut.ExitCode);
         var call = JsonNode.Parse(cut.Output)!;
-        Assert.Equal(["Decrypt"], Operations("--request", $"{call["requestID"]}"));
+        Assert.Equal(["Decrypt"], Operations("--request-id", $"{call["requestID"]}"));
     }
 
     [Fact]

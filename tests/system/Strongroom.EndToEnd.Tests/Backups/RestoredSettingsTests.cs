@@ -33,7 +33,7 @@ public sealed class RestoredSettingsTests : IDisposable
 
         Assert.Contains("\"365\"", Run("api DescribeClusters {}"), StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(_new.Dir, "key-rules.json")));
-        _new.Strongroom("console").MustSucceed();
+        _new.Strongroom("console", "login").MustSucceed();
         _new.Strongroom("backup", "create", "--region", "xx-central-1").MustSucceed();
         Assert.DoesNotContain(_safe["store"], _new.Strongroom("backup", "repository", "list").MustSucceed().Output, StringComparison.Ordinal);
     }

@@ -26,7 +26,7 @@ public sealed class RootOfTrustTests : IDisposable
             )
             .MustSucceed();
         var (ana, cem) = (File.ReadAllText(_scratch["shares/share-1-ana.txt"]), File.ReadAllText(_scratch["shares/share-3-cem.txt"]));
-        _deployment.Strongroom("backup").MustSucceed();
+        _deployment.Strongroom("backup", "create").MustSucceed();
         var rootKey = File.ReadAllBytes(Path.Combine(_deployment.Dir, "hsms", first, "root.key"));
         _deployment.StrongroomWith(ana + cem, "root-of-trust", "set", "tpm2", "--tpm", _tpm.Device, "--share-set", _scratch["shares"]).MustSucceed();
         Assert.Equal(rootKey, File.ReadAllBytes(Path.Combine(_deployment.Dir, "backup-keys", $"{first}.root.key")));

@@ -37,7 +37,7 @@ public sealed class InterruptedCreationTests : IDisposable
         Programs.Run($"{Programs.Repository}/strongroom", ["ceremony", "create", "--no-passphrase", "--out", $"{_deployment.Dir}/ceremony"]).MustSucceed();
         _deployment.Strongroom("cluster", "create").MustSucceed();
         var created = Cluster().GetProperty("cluster").GetString();
-        Assert.StartsWith("-----BEGIN", Json("cluster", "csr").GetProperty("csr").GetString(), StringComparison.Ordinal);
+        Assert.StartsWith("-----BEGIN", Json("cluster", "csr", "show").GetProperty("csr").GetString(), StringComparison.Ordinal);
         Assert.Contains(Json("cluster", "certificate", "export", "--out", _deployment.Dir).EnumerateArray(), path => File.Exists(path.GetString()));
 
         _deployment.Strongroom("quickstart").MustFail("waits for its activation code");

@@ -20,25 +20,25 @@ public sealed class KmipCommandTests : IDisposable
     public void Client_keeps_its_key_through_renewal_destruction_and_the_restore_of_a_backup()
     {
         _first.Strongroom("quickstart").MustSucceed();
-        Kmip("serve --port 0").MustFail("A port is");
-        Kmip("serve --key alias/missing").MustFail("NotFoundException");
-        Kmip("serve --port 5697").MustSucceed();
-        Assert.Contains(":5697", Kmip("serve").MustSucceed().Output, StringComparison.Ordinal);
+        Kmip("enable --port 0").MustFail("A port is");
+        Kmip("enable --kms-key alias/missing").MustFail("NotFoundException");
+        Kmip("enable --port 5697").MustSucceed();
+        Assert.Contains(":5697", Kmip("enable").MustSucceed().Output, StringComparison.Ordinal);
 
         var client = CreateClient();
-        var id = $"{Json("create-key --client db --name master")["id"]}";
+        var id = $"{Json("object create master --client db")["id"]}";
         var key = Get(client, id);
         CheckLogs(id);
         client = Renew(client);
 
-        Kmip($"destroy --id {id}").MustFail("may need");
-        Kmip("revoke-client --name db").MustSucceed();
-        Kmip($"destroy --id {id}").MustSucceed();
-        Assert.Single(Json("list-objects --destroyed --scope shop").AsArray());
-        Assert.Empty(Json("list-objects --scope other").AsArray());
-        Kmip($"restore --id {id} --activate").MustSucceed();
-        Assert.Empty(Json("list-objects --destroyed").AsArray());
-        Json($"create-client --user db --name node --scope shop --certificate {_files["b"]}/client.crt --out {_files["own"]}");
+        Kmip($"object delete {id}").MustFail("may need");
+        Kmip("client revoke db").MustSucceed();
+        Kmip($"object delete {id}").MustSucceed();
+        Assert.Single(Json("object list --destroyed --scope shop").AsArray());
+        Assert.Empty(Json("object list --scope other").AsArray());
+        Kmip($"object restore {id} --activate").MustSucceed();
+        Assert.Empty(Json("object list --destroyed").AsArray());
+        Json($"client create node --user db --scope shop --client-cert {_files["b"]}/client.crt --out {_files["own"]}");
         Assert.False(File.Exists(_files["own/client.key"]));
 
         File.WriteAllText(Path.Combine(_first.Dir, "kms", "records", "set-aside"), "kmip-clients/account/region/lost");
@@ -77,11 +77,11 @@ public sealed class KmipCommandTests : IDisposable
 
     private JsonNode CreateClient()
     {
-        var create = $"create-client --user db --scope shop --days 30 --out {_files["a"]}";
+        var create = $"client create --user db --scope shop --days 30 --out {_files["a"]}";
         Kmip(create).MustFail("iam user create");
         _first.Strongroom("iam", "user", "create", "db").MustSucceed();
 
-        Kmip($"{create} --key alias/missing").MustFail("NotFoundException");
+        Kmip($"{create} --kms-key alias/missing").MustFail("NotFoundException");
         Assert.False(Directory.Exists(_files["a"]));
 
         // The first attempt ends before it learns of the registration. KmipEnrolmentTests has the attempts that end earlier.
@@ -94,9 +94,9 @@ public sealed class KmipCommandTests : IDisposable
         Assert.Equal(("", key), (repeated.Errors, File.ReadAllText(_files["a/client.key"])));
         Assert.Contains($"rgw crypt kmip client key = {_files["a/client.key"]}", repeated.Output, StringComparison.Ordinal);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_files["a/client.key"]));
-        Kmip($"create-client --user db --out {_files["other"]}").MustFail("kmip client renew");
+        Kmip($"client create --user db --out {_files["other"]}").MustFail("kmip client renew");
         File.WriteAllText(_files["ca.crt"], "another CA");
-        Kmip($"create-client --user db --name other --out {_files["."]}").MustFail("is not overwritten");
+        Kmip($"client create other --user db --out {_files["."]}").MustFail("is not overwritten");
         return Json(create);
     }
 
@@ -113,12 +113,12 @@ public sealed class KmipCommandTests : IDisposable
     private JsonNode Renew(JsonNode old)
     {
         _first.WaitForText("status", "kmip client renew");
-        Kmip($"renew-client --name db --out {_files["a"]}").MustFail("is in use");
-        var renewed = Json($"renew-client --name db --out {_files["b"]}");
-        Assert.Equal($"{renewed}", $"{Json($"renew-client --name db --out {_files["b"]}")}");
-        Kmip($"revoke-client --name db --fingerprint {old["fingerprint"]}").MustSucceed();
-        Kmip($"renew-client --name db --out {_files["a"]}").MustFail("was revoked");
-        Assert.Equal($"{renewed["fingerprint"]}", $"{Assert.Single(Json("list-clients").AsArray())!["fingerprint"]}");
+        Kmip($"client renew db --out {_files["a"]}").MustFail("is in use");
+        var renewed = Json($"client renew db --out {_files["b"]}");
+        Assert.Equal($"{renewed}", $"{Json($"client renew db --out {_files["b"]}")}");
+        Kmip($"client revoke db --fingerprint {old["fingerprint"]}").MustSucceed();
+        Kmip($"client renew db --out {_files["a"]}").MustFail("was revoked");
+        Assert.Equal($"{renewed["fingerprint"]}", $"{Assert.Single(Json("client list").AsArray())!["fingerprint"]}");
         return renewed;
     }
 

@@ -29,7 +29,7 @@ class Admins:
         Without a member, the admins use the addresses in their bundle, and keep it up to date.
         """
         codes, address = REQUEST.findall(refusal), f"--address {member.approved_at or member.address}" if member else ""
-        roots = f"{ROOTS} --ca {VAULT}/ca" if "renew the certificates" in refusal else ROOTS
+        roots = f"{ROOTS} --ca-folder {VAULT}/ca" if "renew the certificates" in refusal else ROOTS
         return bool(codes) and all(
             self._computer.succeeds(f"strongroom approve {key_of(admin)} {roots if admin == 'alice' else ''} --request {codes[-1]} {address}")
             for admin in admins

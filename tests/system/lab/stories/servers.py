@@ -84,8 +84,8 @@ def add_keys(scene: Scene, name: str, label: str) -> None:
 def follow(lab: Lab, name: str, commands: str) -> str:
     """Runs a block of the manual. The share holders are present."""
     machine = host(lab, name)
-    if "--hsm HSM" in commands:
-        commands = commands.replace("--hsm HSM", f"--hsm {machine.hsm}")
+    if "hsm restart HSM" in commands:
+        commands = commands.replace("hsm restart HSM", f"hsm restart {machine.hsm}")
     return "".join(machine.run(f"cd /srv/packages; {line}", lab.shares) for line in commands.splitlines())
 
 

@@ -85,7 +85,7 @@ class Site:
         """Also connects the client."""
         a = self.lab["a"]
         self.create()
-        self.serve(a, f"--name {self._name}")
+        self.serve(a, f"--host-name {self._name}")
         a.run(f"strongroom app create web --out web.bundle {ADMIN}")
         copy(a.disk / "web.bundle", self.lab.client.disk)
         self.lab.client.run("strongroom connect web.bundle")

@@ -81,7 +81,7 @@ def test_hsm_joins_despite_wrong_input_and_is_removed(lab: Lab) -> None:
     assert "of the KMS" in b.run("strongroom backup create")
 
     # Both machines have the same keys, the same account and the same CA.
-    site.serve(b, f"--name {OTHER_NAME}")
+    site.serve(b, f"--host-name {OTHER_NAME}")
     b.run(f"strongroom kms rotate {ADMIN}")
     promises.add_kms_key(lab, "a", "late")
     wait_for("the key on b", lambda: not faults_of(probe(lab, promises, "b")))

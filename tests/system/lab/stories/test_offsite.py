@@ -13,7 +13,7 @@ from probe.probe import assert_kept
 from snapshots import STARTING
 from stories.site import ADMIN, Site
 
-KEY = "--key /media/region.key"
+KEY = "--region-key /media/region.key"
 FORGED = "backup-forgedforged"
 
 
@@ -73,7 +73,7 @@ def expire_first_backup(site: Site, minio: Minio, first: str) -> None:
     assert first not in minio.run("ls --versions s3/vault/site/")
     with pytest.raises(Denied, match="DELETED|not exist|NotFound"):
         site.call_cloudhsm(a, "restore_backup", BackupId=first)
-    client.assert_refuses(f"{expire} --including-last cluster-mistypedname", "no backup of")
+    client.assert_refuses(f"{expire} --including-last-of cluster-mistypedname", "no backup of")
 
 
 def forge_cards(minio: Minio, backup: str) -> None:
@@ -115,7 +115,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     a.run(f"{choose} {writer} --s3-kms-key backups {KEY}")
     minio.run(f"stat s3/locked/site/{first}.backup")
     assert re.search("(?i)encryption.*kms", minio.run(f"stat s3/vault/site/{first}.backup"))
-    a.assert_refuses(f"{choose} {writer} --key missing.key", "opens no backup")
+    a.assert_refuses(f"{choose} {writer} --region-key missing.key", "opens no backup")
     site.join(b)
     site.join(c)
     promises.add_kms_key(lab, "a", "early")
@@ -139,7 +139,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     lab.cut_power("abc")
     x.boot()
     assert re.search(f"{newest} .* its size has changed", x.run(f"strongroom backup list --repository {root}"))
-    source = f"--from {root} {KEY} --ceremony /media/roots"
+    source = f"--repository {root} {KEY} --ceremony /media/roots"
     restore = f"strongroom restore {source} --address {x.address}"
     x.run(f"{restore} --dry-run && test ! -e strongroom")
     printed = x.run(restore)

@@ -44,7 +44,7 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
     answered = [call(scene, "b")]
     old = find(r"(backup-[a-z2-7]{11,})", a.run(BACK_UP))
     old_key = json.loads((lab.media / f"offsite/{old}.json").read_text())["region_key_id"]
-    present = f"/media/{place} --key {VAULT}/new.key"
+    present = f"/media/{place} --region-key {VAULT}/new.key"
     (lab.media / place).mkdir(exist_ok=True)
     lab.admins.run(a, f"strongroom backup repository set {present}")
     answered.append(call(scene, "b"))

@@ -179,6 +179,6 @@ def test_machines_of_release_0_1_start_with_all_their_records(lab: Lab) -> None:
     assert_secret(a, "db")
 
     # A backup of that release restores through the same import.
-    site.restore(c, "/media/c.backup", "--without-region-store")
+    site.restore(c, "/media/c.backup", "--drill")
     kept = {name: promises.access_keys[name] for name in ("web", "deleted")}
     assert_kept(lab, Promises(promises.admin, {}, kept, ciphertexts=promises.ciphertexts, withdrawn=["deleted"]), "x", STARTING)

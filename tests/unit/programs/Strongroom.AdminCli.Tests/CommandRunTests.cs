@@ -62,17 +62,22 @@ public sealed class CommandRunTests
     [InlineData("iam user list --jsno", "unknown option --jsno", "Did you mean: strongroom iam user list --json")]
     [InlineData("iam user list xyzzy", "unexpected word xyzzy", "See: strongroom iam user list --help")]
     [InlineData("iam user create --xyzzy", "unknown option --xyzzy", "See: strongroom iam user create --help")]
+    [InlineData("iam key list", "unknown command iam key", "See: strongroom iam --help")]
+    [InlineData("backup --out file", "unknown option --out", "See: strongroom backup --help")]
+    [InlineData("backup --dir d", "Required command was not provided.", "See: strongroom backup --help")]
+    [InlineData("hsm restart --hsm h", "unknown option --hsm", "See: strongroom hsm restart --help")]
+    [InlineData("cluster delete --yes --cluster", "unknown option --cluster", "See: strongroom cluster delete --help")]
     [InlineData("version --dir d", "version takes no --dir", "Repeat the command without it. See: strongroom version --help")]
     public async Task Wrong_line_gets_a_cause_and_a_next_step(string line, string cause, string step) =>
         Assert.Equal($"2> strongroom: {cause}\n2> {step}\n[exit 1]", (await Printed.RunAsync(Path.GetTempPath(), line)).Text);
 
     [Fact]
-    public async Task Help_in_a_pipe_has_the_example_and_then_the_earlier_spellings()
+    public async Task Help_in_a_pipe_ends_with_the_example()
     {
         var help = await Printed.RunAsync(Path.GetTempPath(), "hsm delete --help");
 
         Assert.Equal(0, help.Code);
-        Assert.Matches(@"(?s)Usage:.*Example:\n  strongroom hsm delete.*Earlier spellings that still work:\n  --hsm  now HSM\n", help.Results);
+        Assert.Matches(@"(?s)Usage:.*Example:\n  strongroom hsm delete[^\n]*\s*$", help.Results);
     }
 
     [Fact]

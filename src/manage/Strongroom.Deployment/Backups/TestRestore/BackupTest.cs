@@ -49,7 +49,7 @@ public sealed class BackupTest(
 
     internal Procedure Procedure =>
         new(
-            "backup test",
+            "backup verify",
             [
                 Prepare("create the temporary folder", _ => _hsm.PrepareAsync()),
                 Prepare("fetch the newest backup", FetchAsync),

@@ -29,7 +29,7 @@ public sealed class ClusterKeyRotation(
 
     internal Procedure Procedure =>
         new(
-            "cluster rotate-key",
+            "cluster key rotate",
             [
                 Change("begin a new epoch, with the admins' approvals", BeginAsync),
                 Ensure("wait until all records have the new key", AwaitRecordsAsync),

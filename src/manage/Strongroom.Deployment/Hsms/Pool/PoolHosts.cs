@@ -78,14 +78,13 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
 
         var usesFips = new ClusterControl(layout).Hsms(cluster).Any(own => FipsFiles.Of(layout, own.Id) is not null);
 
-        // The other machine may run an earlier release, so all remote commands keep the first released spelling.
         string[] hsmOptions = ["--cluster", cluster.Cluster, "--hsm", hsm, "--zone", host.Zone, "--address", host.Address];
         string[] tlsFiles = ["--etcd-ca", host.EtcdCa, "--etcd-cert", host.EtcdCertificate, "--etcd-key", host.EtcdKey];
         string[] etcdOptions = ["--etcd-endpoints", string.Join(',', etcdMembers), .. tlsFiles];
         string[] fipsOption = usesFips ? ["--machine-fips-module"] : [];
-        string[] enroll = ["strongroom", "host", "enroll", "--dir", host.Directory, .. hsmOptions, .. etcdOptions, .. fipsOption];
+        string[] enroll = ["strongroom", "hsm", "enroll", "--dir", host.Directory, .. hsmOptions, .. etcdOptions, .. fipsOption];
 
-        // `host enroll` writes a file and `host join` reads one. The scripts pass these through stdout and stdin.
+        // `hsm enroll` writes a file and `hsm join` reads one. The scripts pass these through stdout and stdin.
         var application = await host.RunAsync(
             $"f=$(mktemp -d) && {ShellLine(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
             input: "",
@@ -101,7 +100,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         );
         var text = SentFile.Serialize(admission, SentJson.Default.SentAdmission);
         await host.RunAsync(
-            $"f=$(mktemp) && cat >\"$f\" && {ShellLine("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
+            $"f=$(mktemp) && cat >\"$f\" && {ShellLine("strongroom", "hsm", "join", "--dir", host.Directory)} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
             text,
             cancel
         );
@@ -110,7 +109,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     /// <summary>Makes an HSM destroy its keys, and returns its receipt.</summary>
     public static async Task<ReadOnlyMemory<byte>> EraseAsync(PoolHost host, string hsm, CancellationToken cancel)
     {
-        var leave = ShellLine("strongroom", "host", "leave", "--dir", host.Directory, "--hsm", hsm);
+        var leave = ShellLine("strongroom", "hsm", "leave", "--dir", host.Directory, hsm);
         var script = $"f=$(mktemp -d) && {leave} --out \"$f/receipt\" >&2 && base64 -w 0 \"$f/receipt\"; s=$?; rm -rf \"$f\"; exit $s";
         return Convert.FromBase64String(await host.RunAsync(script, input: "", cancel));
     }
@@ -118,7 +117,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     /// <summary>Deletes the remaining files of an HSM that is no longer in the cluster.</summary>
     public async Task DeleteAsync(PoolHost host, string cluster, string hsm, CancellationToken cancel)
     {
-        var delete = ShellLine("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes");
+        var delete = ShellLine("strongroom", "cluster", "delete", "--dir", host.Directory, cluster, "--yes");
         var hostListsHsm = $"grep -qs {ShellLine(hsm)} {ShellLine(host.Directory + "/strongroom.json")}";
         await host.RunAsync($"if {hostListsHsm}; then {delete} >&2; fi", input: "", cancel);
         _file.Change(record => record with { Hsms = [.. record.Hsms.Where(placed => placed.Hsm != hsm)] });

@@ -27,9 +27,6 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     private const string RetirementSteps =
         "run `strongroom stop` there, and move its folder away. Keep that folder, because it has any logs that were not sent. The machine can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md.";
 
-    // The name in the journal. Release 0.10.0 has written it in this spelling.
-    private const string Command = "machine remove";
-
     private static readonly TimeSpan StepWithin = TimeSpan.FromMinutes(2);
 
     private readonly ClusterControl _clusters = new(layout);
@@ -55,7 +52,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     internal Procedure Procedure =>
         new(
-            Command,
+            "machine delete",
             [
                 Check("find the machines", FindMachinesAsync).WithoutLock(),
                 Check("check that the others have a majority", RequireMajorityAsync).Unless(AreUntrusted).WithoutLock(),

@@ -29,9 +29,12 @@ public static class ReceiverJob
         };
         if (receiver.Check() is { } fault)
         {
-            // Turn "audit.forward.FIELD: …" into "--FIELD: …". The option for the field "to" is --address.
-            var withOption = fault.Replace("audit.forward.to:", "audit.forward.address:", StringComparison.Ordinal);
-            throw new RefusalException($"The receiver is not valid: --{withOption["audit.forward.".Length..]}.");
+            // Turn "audit.forward.FIELD: …" into "--FIELD: …". The option for the field "to" is --address, and the name is an argument.
+            var withOption = fault
+                .Replace("audit.forward.to:", "--address:", StringComparison.Ordinal)
+                .Replace("audit.forward.name", "NAME", StringComparison.Ordinal)
+                .Replace("audit.forward.", "--", StringComparison.Ordinal);
+            throw new RefusalException($"The receiver is not valid: {withOption}.");
         }
 
         var arguments = new JsonObject

@@ -10,15 +10,8 @@ public static class OwnCommand
     /// <summary>How the user calls <c>strongroom</c>. The program sets this once, when it starts.</summary>
     public static string Program { get; set; } = "strongroom";
 
-    /// <summary>Rewrites the words of a command line in the present spelling. The program sets this once, when it starts.</summary>
-    public static Func<string[], string[]> Respell { get; set; } = words => words;
-
-    /// <summary>Returns a command from the journal in its current spelling. The journal uses that of 0.10.0.</summary>
-    public static string FromJournal(string directory, string command, string[] options)
-    {
-        var words = Respell([.. command.Split(' '), "--dir", directory, .. options]);
-        return string.Join(' ', words.Prepend(Program).Select(ShellWord.Quote));
-    }
+    /// <summary>Returns the command line that continues a command of the journal.</summary>
+    public static string FromJournal(string directory, string command, string[] options) => Of(command, ["--dir", directory, .. options.Select(ToTypedOption)]);
 
     /// <summary>Returns a command such as <c>strongroom cluster csr show --dir /srv/strongroom --out cluster.csr</c>.</summary>
     /// <param name="options">The names and values of options. Values are quoted if a shell needs it.</param>
@@ -35,6 +28,16 @@ public static class OwnCommand
     /// <param name="here">The path of DIR on this machine.</param>
     public static string Elsewhere(string here, string command, params IEnumerable<string> options) =>
         string.Join(' ', ["strongroom", command, "--dir", FormatRemoteDirectory(here), .. options.Select(ShellWord.Quote)]);
+
+    // The journals of 0.11.0 have these names for options of `restore`.
+    private static string ToTypedOption(string stored) =>
+        stored switch
+        {
+            "--from" => "--repository",
+            "--key" => "--region-key",
+            JournalEntry.DrillOption => "--drill",
+            _ => stored,
+        };
 
     // Returns "${STRONGROOM_DIR:-here}". If the path has a character that would break this, returns the quoted path.
     private static string FormatRemoteDirectory(string here) =>

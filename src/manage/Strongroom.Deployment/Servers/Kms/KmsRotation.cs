@@ -31,7 +31,7 @@ public sealed class KmsRotation(
 
     internal Procedure Procedure =>
         new(
-            "kms rotate-key",
+            "kms rotate",
             [
                 Check("check that this server is enrolled", RequireEnrolledAsync),
                 Change("enrol a new identity, with the admins' approvals", BeginAsync),

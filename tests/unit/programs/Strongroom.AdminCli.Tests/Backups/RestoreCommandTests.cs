@@ -11,7 +11,7 @@ namespace Strongroom.AdminCli.Tests.Backups;
 public sealed class RestoreCommandTests
 {
     [Fact]
-    public void Continued_command_has_all_options_in_the_released_spelling_with_full_paths()
+    public void Continued_command_has_all_options_with_full_paths()
     {
         const string Bucket = "s3://vault/site --s3-endpoint https://s3.test --s3-region eu-west-1";
         const string Same = "--address 127.0.0.2 --without-kms --replace-endpoint --root-of-trust file --zone c --store etcd --pcrs 7";
@@ -25,10 +25,10 @@ public sealed class RestoreCommandTests
         );
 
         Assert.Equal("--backup /found", Continue("--backup file"));
-        Assert.Equal($"--from {folder.Path} --without-kms", Continue($"--repository {folder.Path} --without-kms"));
+        Assert.Equal($"--repository {folder.Path} --without-kms", Continue($"--repository {folder.Path} --without-kms"));
         Assert.Equal(
-            $"--from {Bucket} --s3-credentials {credentials} --s3-ca {folder["ca"]} --backup backup-1 --cluster cluster-a "
-                + $"--key {regionKey} --root-key {rootKey} {Same} --ceremony {roots} --as ann --waive-fips-provider",
+            $"--repository {Bucket} --s3-credentials {credentials} --s3-ca {folder["ca"]} --backup backup-1 --cluster cluster-a "
+                + $"--region-key {regionKey} --root-key {rootKey} {Same} --ceremony {roots} --as ann --waive-fips-provider",
             Continue(
                 $"--repository {Bucket} --s3-credentials creds --s3-ca {folder["ca"]} --backup backup-1 --cluster cluster-a "
                     + $"--region-key region --root-key root {Same} --ceremony roots --as ann --as-password-file pw --waive-fips-provider"

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Strongroom.AdminCli.Terminal;
 
 namespace Strongroom.AdminCli.Tests.CommandOptions;
 
@@ -49,13 +48,10 @@ public sealed class OptionTableTests
         AssertNone("These files are missing or lack the option. Correct their rows", wrong.Select(row => $"{row.Name} | {row.Test}"));
     }
 
-    // A test may use an earlier spelling.
     private static bool IsInItsTest(Row row)
     {
         var file = Path.Combine(Repository.Folder, "tests", row.Test);
-        var changes = EarlierSpelling.All.Where(one => one.Present == row.Command).SelectMany(one => one.Changes);
-        var names = changes.Where(change => change.Value == row.Name).Select(change => change.Key).Append(row.Name);
-        return File.Exists(file) && Regex.IsMatch(File.ReadAllText(file), $@"({string.Join('|', names)})(?![\w-])");
+        return File.Exists(file) && Regex.IsMatch(File.ReadAllText(file), $@"{row.Name}(?![\w-])");
     }
 
     // Assert.Empty would show only the first five.

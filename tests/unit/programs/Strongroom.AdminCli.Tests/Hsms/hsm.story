@@ -116,7 +116,7 @@ $ strongroom backup repository move safe --region eu-west-3 $ADMINS
 2> eu-west-3 has no backup repository that could be moved.
 [exit 1]
 $ strongroom audit receiver create SIEM --address nonsense $ADMINS
-2> The receiver is not valid: --name
+2> The receiver is not valid: NAME
 [exit 1]
 $ strongroom audit receiver create siem --address https://$ADDRESS:2226/v1/logs --ca missing.crt $ADMINS
 2> The receiver is not valid: --ca: there is no file missing.crt

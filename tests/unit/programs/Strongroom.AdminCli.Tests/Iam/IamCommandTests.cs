@@ -67,7 +67,7 @@ public sealed class IamCommandTests : IDisposable
         }
 
         Assert.Contains($"{unused} {clock.GetUtcNow().UtcDateTime:yyyy-MM-dd}, kms", await RunAsync("access-key list"), StringComparison.Ordinal);
-        var listedKey = await FindAsync("key");
+        var listedKey = await FindAsync("access-key");
         Assert.Equal("kms xx-west-1", $"{listedKey["last_service"]} {listedKey["last_region"]}");
         Assert.Equal((key.Created, clock.GetUtcNow()), ((DateTimeOffset)listedKey["created"]!, (DateTimeOffset)listedKey["last_used"]!));
         var listedUser = await FindAsync("user");

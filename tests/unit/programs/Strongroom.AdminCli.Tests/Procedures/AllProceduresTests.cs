@@ -41,16 +41,16 @@ public sealed class AllProceduresTests : IDisposable
         ["cluster create"] = "create the first HSM!, certify the HSM, check that the HSM is blank, create the cluster",
         ["join"] =
             "check that the folder, check the token!, create this machine's identity!, create the HSM!, get admitted!, give the cluster's keys, create the endpoint!, wait until",
-        ["machine remove"] =
+        ["machine delete"] =
             "get the admins' approvals, check the majority again, mark, remove their HSMs, withdraw their KMS, remove their members, wait until etcd, replace the KMS's keys, make a backup, take them off",
         ["machine recover"] =
             "check that the other!, check that no backup!, check the admins' passwords, stop the HSM!, copy the records!, let the admins accept, withdraw the lost, delete the old etcd, start and unseal, make a backup, confirm that",
         ["store move"] = "check the store!, make a backup!, stop the HSMs!, copy the records!, start and unseal, delete the SQLite",
         ["restore"] =
             "check that the backup, create the HSM!, check that the HSM, load the backup!, forget the secrets, install the KMS, put the repository, let the admins accept",
-        ["backup test"] = "create the temporary folder, fetch, load the backup, let the admins accept, open every key, use a key, keep the HSM's audit log",
-        ["cluster rotate-key"] = "check that the HSMs, begin a new epoch, wait until all records",
-        ["kms rotate-key"] = "check that this server, enrol a new identity, wait until all records",
+        ["backup verify"] = "create the temporary folder, fetch, load the backup, let the admins accept, open every key, use a key, keep the HSM's audit log",
+        ["cluster key rotate"] = "check that the HSMs, begin a new epoch, wait until all records",
+        ["kms rotate"] = "check that this server, enrol a new identity, wait until all records",
         ["pod ceremony prepare"] = "create the CAs, create the admins' keys, create the shares!, create the key of the backup!",
         ["pod ceremony create"] = "wait for etcd, set up, add the Service's names, create the applications' keys, make a backup, write the files",
         ["pod ceremony admit"] = "compare, get the admins' approvals, remove the lost HSMs, note the lost KMS servers, admit",

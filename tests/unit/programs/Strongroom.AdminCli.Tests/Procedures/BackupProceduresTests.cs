@@ -41,7 +41,7 @@ public sealed class BackupProceduresTests
     // Each run begins again with an HSM process of its own, and a killed run leaves only its folder. So this puts back the files of each step,
     // and checks that the next run begins with the same empty folder as the first.
     [Fact]
-    [Trait(TestSite.Procedure, "backup test")]
+    [Trait(TestSite.Procedure, "backup verify")]
     public Task Backup_test_passes_and_removes_what_a_killed_run_has_left() => TestSite.RunAloneAsync(isInterrupted: false, async site =>
         {
             var machine = await site.SetUpAsync(_ => site.Answers with { RootOfTrust = RootsOfTrust.Passphrase });

@@ -25,7 +25,7 @@ public sealed class MachineProceduresTests
     [Fact]
     [Trait(TestSite.Procedure, "join")]
     [Trait(TestSite.Procedure, "machine set-address")]
-    [Trait(TestSite.Procedure, "machine remove")]
+    [Trait(TestSite.Procedure, "machine delete")]
     [Trait(TestSite.Procedure, "machine recover")]
     public Task Keys_survive_while_machines_join_move_leave_and_are_lost() => TestSite.RunAloneAsync(isInterrupted: true, ChangeMachinesAsync);
 
@@ -33,7 +33,7 @@ public sealed class MachineProceduresTests
     [SystemTest(Needs.Computing)]
     [Trait(TestSite.Procedure, "join")]
     [Trait(TestSite.Procedure, "machine set-address")]
-    [Trait(TestSite.Procedure, "machine remove")]
+    [Trait(TestSite.Procedure, "machine delete")]
     [Trait(TestSite.Procedure, "machine recover")]
     public Task Interrupted_changes_of_machines_leave_the_same_as_undisturbed_ones() => TestSite.CompareAsync(ChangeMachinesAsync);
 

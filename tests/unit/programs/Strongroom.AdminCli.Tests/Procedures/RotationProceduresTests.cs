@@ -14,7 +14,7 @@ public sealed class RotationProceduresTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait(TestSite.Procedure, "cluster rotate-key")]
+    [Trait(TestSite.Procedure, "cluster key rotate")]
     public Task Cluster_rotation_ends_when_all_records_have_a_new_key() =>
         TestSite.CompareAsync(async site =>
         {
@@ -40,7 +40,7 @@ public sealed class RotationProceduresTests
         });
 
     [Fact]
-    [Trait(TestSite.Procedure, "kms rotate-key")]
+    [Trait(TestSite.Procedure, "kms rotate")]
     public Task Kms_rotation_ends_with_a_new_identity_and_a_new_metadata_key() =>
         TestSite.CompareAsync(async site =>
         {

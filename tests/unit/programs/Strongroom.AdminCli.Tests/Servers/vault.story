@@ -51,11 +51,11 @@ $ strongroom vault token create db1 --user shop
 [exit 1]
 $ strongroom vault token create db2 --user shop --json
 "token": "{TOKEN_OF_SHOP}"
-$ strongroom vault list
-https://$ADDRESS:18200
+$ strongroom vault token list
 token user created
 db1 admin
 db2 shop
+$ strongroom vault secret list
 secret key state
 mariadb/1 $KEY not read yet
 $ strongroom vault token list --json
@@ -94,9 +94,7 @@ ok programs read it at /v1/billing/data/2
 ! cancel-key-deletion
 $ until vault $VAULT/billing/data/2 $TOKEN
 "data":"$SECRET"
-$ strongroom vault list --json
-"url": "https://$ADDRESS:18200", "tokens": [
-"token": "db1", "user": "admin", "created":
+$ strongroom vault secret list --json
 "secret": "billing/2", "key": "…$KEY", "state": "in use"
 ! mariadb/1
 $ strongroom vault secret rename 2 --mount billing --new-mount retired

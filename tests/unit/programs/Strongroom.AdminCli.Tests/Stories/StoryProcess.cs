@@ -23,7 +23,6 @@ internal sealed partial class StoryProcess : IDisposable
     private readonly Dictionary<string, string> _environment = ReadEnvironment();
     private readonly string _directory = Environment.CurrentDirectory;
     private readonly (TextReader In, TextWriter Out, TextWriter Error) _console = (Console.In, Console.Out, Console.Error);
-    private readonly Func<string[], string[]> _respell = OwnCommand.Respell;
     private readonly int _input = dup(0);
 
     public StoryProcess(string folder, IReadOnlyDictionary<string, string> variables)
@@ -34,7 +33,6 @@ internal sealed partial class StoryProcess : IDisposable
         Console.SetOut(CommandOutput.Out);
         Console.SetError(CommandOutput.Error);
         Array.ForEach(Streams, stream => SetRedirected(stream, true));
-        OwnCommand.Respell = words => TypedCommand.Normalize(RealCommands.Root, words);
     }
 
     public static Dictionary<string, string> ReadEnvironment() =>
@@ -73,7 +71,6 @@ internal sealed partial class StoryProcess : IDisposable
     {
         Requester.OfProcess = null;
         TerminalHsmCommands.Simulated = null;
-        OwnCommand.Respell = _respell;
         _ = dup2(_input, 0);
         _ = close(_input);
         Array.ForEach(Streams, stream => SetRedirected(stream, null));

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Tests.CommandOptions;
 
 namespace Strongroom.AdminCli.Tests.Terminal;
@@ -8,8 +7,8 @@ namespace Strongroom.AdminCli.Tests.Terminal;
 [Collection(typeof(AloneInProcess))]
 public sealed partial class ShownCommandsTests
 {
-    // The steps of these pages also run on earlier releases. The internals describe the commands of processes too.
-    private static readonly string[] OtherPages = ["/upgrading.md", "/upgrade-steps.md", "/advisories.md", "/internals/"];
+    // The internals describe the commands of processes too.
+    private static readonly string[] OtherPages = ["/internals/"];
 
     [Fact]
     public void Messages_show_the_present_commands() =>
@@ -33,7 +32,7 @@ public sealed partial class ShownCommandsTests
     [InlineData("iam policy list --{word} alice", true)]
     [InlineData("hsm restart HSM --dir DIR", false)]
     [InlineData("iam user", false)]
-    public void Check_finds_earlier_and_unknown_commands(string line, bool isWrong) => Assert.Equal(isWrong, IsWrong(line, isSurelyCommand: true));
+    public void Check_finds_unknown_commands(string line, bool isWrong) => Assert.Equal(isWrong, IsWrong(line, isSurelyCommand: true));
 
     private static IEnumerable<string> FilesIn(string folder, string pattern) =>
         Directory.EnumerateFiles(Path.Combine(Repository.Folder, folder), pattern, SearchOption.AllDirectories);
@@ -65,11 +64,6 @@ public sealed partial class ShownCommandsTests
 
         var next = words.ElementAtOrDefault(known.Length) ?? "";
         var longer = $"{path} {next}".Trim();
-        if (EarlierSpelling.Synonyms.ContainsKey(longer) || EarlierSpelling.All.Any(row => row.Earlier == longer && next is not ""))
-        {
-            return true;
-        }
-
         if (next.StartsWith('-'))
         {
             return path is not "" && next != "--help";

@@ -12,7 +12,7 @@ public sealed class LoginTests(ServedConsole console)
     public async Task Printed_address_logs_in_once_with_a_protected_cookie()
     {
         Assert.Contains($"the web console is at {console.Settings.PublicAddress}", console.Quickstart, StringComparison.Ordinal);
-        var address = console.Deployment.Strongroom("console").MustSucceed().Output.Trim();
+        var address = console.Deployment.Strongroom("console", "login").MustSucceed().Output.Trim();
         await using var tab = await console.OpenAsync();
         using var preview = new HttpPerson(console);
         Assert.Contains("Log in as admin", await preview.GetAsync(new Uri(address).PathAndQuery), StringComparison.Ordinal);

@@ -35,7 +35,7 @@ public class ServedConsole : IAsyncLifetime
     {
         Quickstart = Deployment.Strongroom("quickstart", "--hsms", $"{Hsms}").MustSucceed().Output;
         Cluster = Deployment.Status().GetProperty("hsms")[0].GetProperty("cluster").GetString()!;
-        Deployment.Strongroom("console").MustSucceed(); // waits until the console serves
+        Deployment.Strongroom("console", "login").MustSucceed(); // waits until the console serves
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(
             new()

@@ -86,7 +86,7 @@ public sealed class PoolHostsTests : IDisposable
         }
 
         Assert.StartsWith(
-            $"host enroll --dir {_folder.Path} --cluster {cluster.Cluster} --hsm {Hsm} --zone b --address 127.0.0.1 --etcd-endpoints a:1,b:2 --etcd-ca /ca --etcd-cert /crt --etcd-key /key --out ",
+            $"hsm enroll --dir {_folder.Path} --cluster {cluster.Cluster} --hsm {Hsm} --zone b --address 127.0.0.1 --etcd-endpoints a:1,b:2 --etcd-ca /ca --etcd-cert /crt --etcd-key /key --out ",
             LastCall(),
             StringComparison.Ordinal
         );
@@ -98,11 +98,11 @@ public sealed class PoolHostsTests : IDisposable
 
         await File.WriteAllTextAsync(_folder["strongroom.json"], Hsm, cancel);
         await hosts.DeleteAsync(host, cluster.Cluster, "hsm-bbbbbbbbbbb", cancel);
-        Assert.StartsWith("host enroll", LastCall(), StringComparison.Ordinal);
+        Assert.StartsWith("hsm enroll", LastCall(), StringComparison.Ordinal);
         Assert.NotNull(hosts.HostOf(Hsm));
 
         await hosts.DeleteAsync(host, cluster.Cluster, Hsm, cancel);
-        Assert.Equal($"cluster delete --dir {_folder.Path} --cluster {cluster.Cluster} --yes", LastCall());
+        Assert.Equal($"cluster delete --dir {_folder.Path} {cluster.Cluster} --yes", LastCall());
         hosts.Remove(host.Address);
         Assert.Empty(hosts.Read().Hosts);
     }
@@ -115,7 +115,7 @@ public sealed class PoolHostsTests : IDisposable
         var receipt = await PoolHosts.EraseAsync(RecordingHost(), "hsm-aaaaaaaaaaa", cancel);
 
         Assert.Equal("written"u8.ToArray(), receipt.ToArray());
-        Assert.StartsWith($"host leave --dir {_folder.Path} --hsm hsm-aaaaaaaaaaa --out ", LastCall(), StringComparison.Ordinal);
+        Assert.StartsWith($"hsm leave --dir {_folder.Path} hsm-aaaaaaaaaaa --out ", LastCall(), StringComparison.Ordinal);
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => PoolHosts.EraseAsync(RecordingHost(exitCode: 3), "hsm-aaaaaaaaaaa", cancel));
         Assert.Equal("127.0.0.1: sh failed with exit code 3 and said nothing.", refusal.Message);
     }
@@ -158,7 +158,7 @@ public sealed class PoolHostsTests : IDisposable
             strongroom() {
                 for last; do :; done
                 if [ "$2" = enroll ]; then cp application "$last"; return; fi
-                cp "$6" admission && printf '%s|' "$1" "$2" "$3" "$4" "$5" "$7" "$8" >call
+                cp "$5" admission && printf '%s|' "$1" "$2" "$3" "$4" "$6" "$7" >call
             }
             eval "$1"
             """;
@@ -167,7 +167,7 @@ public sealed class PoolHostsTests : IDisposable
 
         await hosts.JoinAsync(host, site.Cluster, Applicant.Hsm, ["a:1"], _folder["roots"], cancel);
 
-        Assert.StartsWith("host|join|--dir|/a folder|--admission|--sha256|", LastCall());
+        Assert.StartsWith("hsm|join|--dir|/a folder|--sha256|", LastCall());
         var sent = SentFile.Read(_folder["admission"], LastCall().Split('|')[^2], SentJson.Default.SentAdmission);
         Assert.Equal($"{Applicant.Hsm} 07", $"{sent.Hsm} {Convert.ToHexString(sent.Admission)}");
 
