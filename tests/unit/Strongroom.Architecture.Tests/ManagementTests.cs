@@ -18,10 +18,10 @@ public sealed partial class ManagementTests
         Assert.InRange(Sources.Select(source => source.Name.Split('/')).Where(path => path.Length > 1).DistinctBy(path => path[0]).Count(), 1, 12);
 
     [Fact]
-    public void Only_Disk_and_Upgrades_touch_files() =>
+    public void Only_Disk_and_Migrations_touch_files() =>
         Assert.Equal(
-            ["Disk", "Upgrades"],
-            Matching(FileAccess()).Select(name => name.Split('/')[0] is "Disk" or "Upgrades" ? name.Split('/')[0] : name).Distinct()
+            ["Disk", "Migrations"],
+            Matching(FileAccess()).Select(name => name.Split('/')[0] is "Disk" or "Migrations" ? name.Split('/')[0] : name).Distinct()
         );
 
     [Fact]
