@@ -8,7 +8,7 @@ namespace Strongroom.Files;
 /// The CAs that this machine trusts. On Linux, .NET parses all of them before it checks its first certificate, even under a private CA. That takes
 /// longer than most commands. So our programs hide them from .NET, and read them only for a connection that needs them.
 /// </summary>
-public static partial class MachineCas
+public static class MachineCas
 {
     private const string FileVariable = "SSL_CERT_FILE";
     private const string FolderVariable = "SSL_CERT_DIR";
@@ -18,9 +18,9 @@ public static partial class MachineCas
     // Any thread may replace this. Two threads that read the same files get equal results.
     private static volatile ParsedFiles? _lastParsed;
 
-    private static string Bundle => Environment.GetEnvironmentVariable(FileVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_file())!;
+    private static string Bundle => Environment.GetEnvironmentVariable(FileVariable) ?? ReadDefaultPath("X509_get_default_cert_file");
 
-    private static string Folders => Environment.GetEnvironmentVariable(FolderVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_dir())!;
+    private static string Folders => Environment.GetEnvironmentVariable(FolderVariable) ?? ReadDefaultPath("X509_get_default_cert_dir");
 
     /// <summary>
     /// Hides the machine's CAs from .NET, so that connections trust them only through <see cref="Policy"/>.
@@ -113,11 +113,13 @@ public static partial class MachineCas
         }
     }
 
-    [LibraryImport("libcrypto.so.3")]
-    private static partial nint X509_get_default_cert_file();
-
-    [LibraryImport("libcrypto.so.3")]
-    private static partial nint X509_get_default_cert_dir();
+    // Chooses OpenSSL's version as .NET does.
+    private static unsafe string ReadDefaultPath(string function)
+    {
+        var library = NativeLibrary.TryLoad("libcrypto.so.3", out var version3) ? version3 : NativeLibrary.Load("libcrypto.so.4");
+        var read = (delegate* unmanaged<nint>)NativeLibrary.GetExport(library, function);
+        return Marshal.PtrToStringUTF8(read())!;
+    }
 
     private sealed record ParsedFiles((string Path, DateTime)[] Versions, X509Certificate2[] Certificates);
 }
