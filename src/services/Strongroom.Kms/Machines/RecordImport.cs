@@ -48,8 +48,8 @@ internal static class RecordImport
         return keepsMachineKey ? joined.With(SessionKey.Kind, new SessionKey(machine, machineKey!.Key) { Expires = now + SessionKey.LongestSession }) : joined;
     }
 
-    /// <summary>Merges this machine's changes of the identities and of the CA into the store's records.</summary>
-    public static RecordSet JoinShared(RecordSet stored, RecordSet own, bool isUnused)
+    // Merges this machine's changes of the identities and of the CA into the store's records.
+    private static RecordSet JoinShared(RecordSet stored, RecordSet own, bool isUnused)
     {
         var mergeBase = EarlierIdentities.FindLastSynchronized(own); // Null if the machine has shared no identities.
         var identities = (own.Identities(), stored.Identities()) switch
