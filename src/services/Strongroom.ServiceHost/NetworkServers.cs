@@ -111,7 +111,6 @@ internal sealed class NetworkServers : IDisposable
     {
         // Open the sockets before reading any file. If a command changes a file and finds no socket, it can then
         // be sure that the servers will read the change.
-        // Open ServersSocket last. If only that socket exists, commands assume that an earlier release is running.
         using var changes = new UnixSocketServer(_layout.RecordsSocket, backlog: MaxChanges);
         using var maintenance = new UnixSocketServer(_layout.KmsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(_layout.ServersSocket, AnswerAsync, _log);

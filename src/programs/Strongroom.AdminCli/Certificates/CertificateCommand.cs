@@ -178,7 +178,7 @@ internal static class CertificateCommand
             await renewal.RenewCertificateAsync(certificate, anchor, credentials, cancel);
             Screen.Done("the cluster has its new certificate");
             Screen.Line(
-                "If the CA's certificate has changed, give it to the clients on other machines that have no bundle (configure-pkcs11 --hsm-ca-cert FILE). Without a bundle, programs that use .NET or libraries before 0.6.0 then need a restart."
+                "If the CA's certificate has changed, give it to the clients on other machines that have no bundle (configure-pkcs11 --hsm-ca-cert FILE). Without a bundle, programs that use .NET then need a restart."
             );
         }
     }

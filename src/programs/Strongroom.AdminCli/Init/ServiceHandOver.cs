@@ -88,8 +88,6 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         Screen.Line();
         var wasRunning = ServiceUnit.FindRunning(layout) is not null;
 
-        // Create the drop-in folder, because scripts written for release 0.10.0 expect it to exist.
-        await RunProgramAsync("install", ["--directory", $"/etc/systemd/system/{service}.service.d"], cancel);
         await SystemctlAsync(["enable", "--quiet", "--now", service], cancel);
         await AwaitServersAsync(cancel);
         Screen.Done($"the service {service} runs {layout.Root}, also after each start of this machine");

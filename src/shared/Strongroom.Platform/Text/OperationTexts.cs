@@ -15,7 +15,7 @@ public static class OperationTexts
     /// <summary>The beginning of the operation of each job.</summary>
     public const string JobBeginning = "on every machine, ";
 
-    // Released clients can't read a longer request.
+    // Clients of 0.11.0 can't read a longer request.
     private const int MaxRequestLength = 4096;
     private const int PartLength = 3900;
 

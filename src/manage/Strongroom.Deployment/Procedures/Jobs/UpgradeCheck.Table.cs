@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 
@@ -11,7 +12,7 @@ public static class UpgradeCheck
 
     // An HSM of 0.11.0 keeps a client's version in no report, metric or log.
     private const string OldClients =
-        $"Clients that speak a protocol version before 4 will be refused. This check has seen no client, because the HSMs don't record their versions. Check each client's version, and upgrade those first: {Steps}";
+        $"Clients before 0.10.0 will be refused. This check has seen no client, because the HSMs don't record their versions. Check each client's version, and upgrade those first: {Steps}";
 
     // Each step applies to deployments below a version. It returns null if it does not concern this one.
     private static readonly (string Below, Func<UpgradeFacts, string?> Find)[] Table =
@@ -50,6 +51,9 @@ public static class UpgradeCheck
         Array.ForEach(steps, progress.Warning);
         progress.Line("Install the new version on each machine. Then run `strongroom upgrade` on one of them. The cluster serves meanwhile.");
         progress.Line($"A machine can go back to {facts.Oldest} without a restore: docs/operate/upgrading.md");
+
+        // Refuses settings that this version's KMS would not start with.
+        _ = new KmsFiles(layout).Read();
         if (facts.NonServingMembers is not "")
         {
             throw new RefusalException($"The upgrade would wait, because {facts.NonServingMembers} does not serve.", OwnCommand.In(layout, "status"));

@@ -16,7 +16,7 @@ namespace Strongroom.AdminCli.Tests.Init;
 [Collection(typeof(AloneInProcess))]
 public sealed class ServiceHandOverTests : IDisposable
 {
-    private const string Calls = "install --directory /etc/systemd/system/unit.service.d\nsystemctl enable --quiet --now unit";
+    private const string Calls = "systemctl enable --quiet --now unit";
 
     private readonly IdleFolder _folder = new();
 
@@ -97,7 +97,6 @@ public sealed class ServiceHandOverTests : IDisposable
     public async Task Service_that_does_not_start_is_refused_with_the_next_step(bool isOfInit, string step)
     {
         using var programs = new ScriptedPrograms();
-        await programs.AddAsync("install");
         await programs.AddAsync("systemctl", "exit 1");
         if (!isOfInit)
         {
@@ -124,7 +123,6 @@ public sealed class ServiceHandOverTests : IDisposable
     public async Task Restore_enables_the_service_except_in_a_drill_or_dry_run(bool isDrill, bool isDry, bool enables)
     {
         using var programs = new ScriptedPrograms();
-        await programs.AddAsync("install");
         await programs.AddAsync("systemctl", "exit 1");
         var cluster = new DeployedCluster("cluster-aaaaaaaaaaa", "FIPS", DateTimeOffset.UnixEpoch);
         var hsm = new HsmRecord("hsm-aaaaaaaaaaa", cluster.Cluster, "127.0.0.1", "file", "a");
@@ -145,7 +143,6 @@ public sealed class ServiceHandOverTests : IDisposable
     public async Task Joined_machine_waits_for_the_servers_and_then_for_their_endpoint()
     {
         using var programs = new ScriptedPrograms();
-        await programs.AddAsync("install");
         await programs.AddAsync("systemctl");
         AddMachine();
         var endpoint = new EndpointFiles(Layout).RecordFile;
