@@ -38,7 +38,7 @@ typedef struct SR_FUNCTION_LIST {
 // --enable-default-key-uses).
 #define CKA_SR_DEFAULT_USES 0x93520001UL
 
-// CK_BBOOL, only for C_GetAttributeValue: whether the logged-in user owns the object. HSMs before 0.8.0 lack it.
+// CK_BBOOL, only for C_GetAttributeValue: whether the logged-in user owns the object.
 #define CKA_SR_OWNED 0x93520002UL
 
 // CK_TRUE, only in the template of a token key for C_CreateObject or C_UnwrapKey. The call fails with

@@ -8,7 +8,6 @@
 #include "hsm.h"
 #include "methods.h"
 #include "reference.h"
-#include "rejection.h"
 
 // OpenSSL 3.2 and later hide wrong padding. This is how they ask for an error instead.
 #ifndef RSA_PKCS1_NO_IMPLICIT_REJECT_PADDING
@@ -89,7 +88,6 @@ void rsa_generate_in_hsm(RSA_METHOD *method) { RSA_meth_set_keygen(method, gener
 
 RSA_METHOD *rsa_method_new(void) {
   if (checked < 0) checked = RSA_get_ex_new_index(0, NULL, NULL, NULL, NULL);
-  rejection_prepare();
   RSA_METHOD *method = checked < 0 ? NULL : RSA_meth_dup(RSA_PKCS1_OpenSSL());
   if (method == NULL) return NULL;
   RSA_meth_set1_name(method, "CloudHSM RSA");

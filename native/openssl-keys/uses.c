@@ -1,13 +1,11 @@
-#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
 
+#include "base/log.h"
 #include "errors.h"
 #include "hsm.h"
-#include "base/log.h"
 #include "pool.h"
-#include "rejection.h"
 #include "strongroom_vendor.h"
 
 static bool refused(const char *what, CK_OBJECT_HANDLE key, CK_RV rv) {
@@ -44,24 +42,6 @@ bool hsm_use(bool decrypt, const CK_MECHANISM *mechanism, CK_OBJECT_HANDLE key, 
   return true;
 }
 
-// Once it is set, new HSMs are not asked either. Two different results for one ciphertext would reveal a wrong padding.
-static atomic_bool has_met_old_hsm;
-
-static CK_RV reject_in_this_process(struct use *u) {
-  u->mechanism.mechanism = CKM_RSA_PKCS;
-  CK_RV rv = hsm_in_session(use_key, u);
-  if (rv != CKR_OK && rv != CKR_ENCRYPTED_DATA_INVALID) return rv;
-  if (!atomic_exchange(&has_met_old_hsm, true))
-    sr_log(SR_LOG_WARN,
-           "%s: the HSM lacks implicit rejection, so the result for wrong RSA padding differs between processes. "
-           "Upgrade all HSMs, then restart this program",
-           key_user);
-  if (rv == CKR_OK) return rv;
-  int length = rejection_message(u->in, u->in_size, u->out_size, u->out);
-  u->out_size = (CK_ULONG)length;
-  return length >= 0 ? CKR_OK : rv;
-}
-
 bool hsm_decrypt_with_implicit_rejection(CK_OBJECT_HANDLE key, const uint8_t *in, size_t in_size, uint8_t *out,
                                          size_t *out_size) {
   enum { MAX_MODULUS = 2048 };  // bytes
@@ -73,10 +53,7 @@ bool hsm_decrypt_with_implicit_rejection(CK_OBJECT_HANDLE key, const uint8_t *in
     u.in = padded;
     u.in_size = *out_size;
   }
-  CK_RV rv = has_met_old_hsm ? CKR_MECHANISM_INVALID : hsm_in_session(use_key, &u);
-  // HSMs of earlier releases lack the mechanism. During an upgrade, C_Decrypt can reach such an HSM after C_DecryptInit
-  // has succeeded, and then returns CKR_FUNCTION_FAILED. Neither result depends on the padding.
-  if (rv == CKR_MECHANISM_INVALID || rv == CKR_FUNCTION_FAILED) rv = reject_in_this_process(&u);
+  CK_RV rv = hsm_in_session(use_key, &u);
   if (rv != CKR_OK) return refused("decryption", key, rv);
   *out_size = u.out_size;
   return true;
@@ -149,7 +126,7 @@ static CK_RV check_owners(CK_SESSION_HANDLE session, struct finding *f) {
   for (CK_ULONG i = 0; i < f->count && !f->is_ambiguous; i++) {
     CK_BBOOL is_owned = CK_FALSE;
     CK_RV rv = C_GetAttributeValue(session, f->keys[i], &(CK_ATTRIBUTE){CKA_SR_OWNED, &is_owned, sizeof is_owned}, 1);
-    if (rv != CKR_OK && rv != CKR_ATTRIBUTE_TYPE_INVALID) return rv;
+    if (rv != CKR_OK) return rv;
     f->is_ambiguous = !is_owned;
   }
   return CKR_OK;

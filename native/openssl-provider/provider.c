@@ -8,7 +8,6 @@
 #include "errors.h"
 #include "fips.h"
 #include "hsm.h"
-#include "rejection.h"
 
 enum { FIRST_WITH_ML_DSA = 0x30500000, FIRST_WITH_FREE_GROUPS = 0x30500000 };  // OpenSSL_version_num()
 
@@ -175,7 +174,6 @@ __attribute__((visibility("default"))) int OSSL_provider_init(const OSSL_CORE_HA
   }
   read_input_functions(in);
   host_errors_load();
-  rejection_prepare();
   *out = functions;
   *context = &one_for_all;
   if (!hsm_prepare()) return 0;

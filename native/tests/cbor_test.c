@@ -96,6 +96,26 @@ static void A_writer_grows_and_stops_at_the_frame_limit(void) {
   sr_writer_free(&w);
 }
 
+static void Added_fields_are_skipped_only_if_they_follow_the_protocol(void) {
+  static const struct {
+    const char *bytes;
+    size_t count;
+    bool good;
+  } cases[] = {{"\x01\x41\x01\x61z\xF4\xF5\xF6", 6, true},
+               {"\x82\x81\x80\x18\xFF", 1, true},
+               {"\x01", 2, false},
+               {"\x82\x81\x01", 1, false},
+               {"\x43\x01", 1, false},
+               {"\xA0", 1, false},
+               {"\x20", 1, false},
+               {"\x9F\xFF", 1, false}};
+  for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    sr_reader r = reader(cases[i].bytes, strlen(cases[i].bytes));
+    CHECK_EQUAL(sr_skip(&r, cases[i].count), cases[i].good);
+    CHECK(!cases[i].good || r.offset == r.size);
+  }
+}
+
 static void An_arena_is_bounded(void) {
   sr_arena a = {0};
   CHECK(sr_arena_take(&a, 3u << 20) != NULL);
@@ -109,6 +129,7 @@ int main(void) {
   RUN(Wrong_lengths_are_refused_before_anything_is_allocated);
   RUN(Text_must_be_UTF8);
   RUN(A_writer_grows_and_stops_at_the_frame_limit);
+  RUN(Added_fields_are_skipped_only_if_they_follow_the_protocol);
   RUN(An_arena_is_bounded);
   return CHECK_END();
 }

@@ -49,7 +49,7 @@ static void *generate(void *session) {
   return NULL;
 }
 
-// Like an HSM of an earlier release, the mock answers no ping meanwhile. It answers a Hello on another connection, so
+// The mock answers no ping meanwhile. It answers a Hello on another connection, so
 // it is not considered lost.
 static void Slow_operation_does_not_change_the_HSM(void) {
   initialize_cluster();

@@ -23,7 +23,7 @@ enum mock_fault {
 
 // The reactions of the mock to ConnectLocalSocket.
 enum mock_local {
-  MOCK_LOCAL_UNKNOWN,        // refuses, like an older release
+  MOCK_LOCAL_UNKNOWN,        // refuses
   MOCK_LOCAL_NO_CONNECTION,  // agrees, but does not connect
   MOCK_LOCAL_NO_SECRET,      // connects, but writes nothing
   MOCK_LOCAL_WRONG_SECRET,   // connects like a stranger who guesses the secret
@@ -60,6 +60,7 @@ struct mock_control {
   _Atomic int refuse;               // closes new connections immediately, like an HSM that is starting
   _Atomic int moved_from;           // closes new connections at one of its addresses: 1 the first, 2 the second
   _Atomic int behind_at;            // at this address (1 or 2) it replies that its state is older than the client's
+  _Atomic int is_too_old;           // refuses Hello, like an HSM without a common version of the protocol
   _Atomic int drop_all;             // closes each connection after the next reply
   _Atomic int forget_ticket;        // refuses login tickets when a client connects
   _Atomic int forgets_keys;         // refuses the key that was destroyed last
@@ -71,7 +72,7 @@ struct mock_control {
   _Atomic int local;       // MOCK_LOCAL_…
 
   _Atomic int
-      cache_milliseconds;  // how long prefetched attributes are valid; negative: it refuses, like an older release
+      cache_milliseconds;  // how long prefetched attributes are valid
   _Atomic int makes_session_keys;
   _Atomic int work_microseconds;  // of each Perform; it serves one at a time
   _Atomic uint64_t
@@ -90,7 +91,7 @@ struct mock_control {
   _Atomic uint64_t epoch, sequence;  // the cluster's position, which each reply contains
   _Atomic uint64_t counts[256];      // number of frames by function
 
-  struct mock_place places[MOCK_PLACES];  // its list of HSMs; empty: it refuses to list, like an older release
+  struct mock_place places[MOCK_PLACES];  // its list of HSMs; empty: it refuses to list
   char key[65], next_key[65];             // its answer to GetClusterTrust; without a key it refuses
 
   // Data that all HSMs of a cluster know. It is stored in the control of the first one.

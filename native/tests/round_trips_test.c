@@ -151,16 +151,6 @@ static void Secret_values_are_requested_each_time(void) {
   finalize();
 }
 
-static void HSM_of_an_earlier_release_is_asked_to_prefetch_only_once(void) {
-  initialize();
-  hsm.control->cache_milliseconds = -1;
-  CK_SESSION_HANDLE h = open_and_log_in();
-  uint64_t before = requests(SR_FUNCTION_PREFETCH_ATTRIBUTES);
-  for (CK_OBJECT_HANDLE object = 1; object < 4; object++) read_label(h, object);
-  CHECK_EQUAL(requests(SR_FUNCTION_PREFETCH_ATTRIBUTES), before + 1);
-  finalize();
-}
-
 static void *sign_once(void *unused) {
   CHECK_EQUAL(sign(open_session(), 1), CKR_OK);
   return unused;
@@ -197,7 +187,6 @@ int main(void) {
   RUN(Reading_backwards_does_not_fetch_each_object_many_times);
   RUN(Cached_attributes_end_with_each_event_that_can_change_them);
   RUN(Secret_values_are_requested_each_time);
-  RUN(HSM_of_an_earlier_release_is_asked_to_prefetch_only_once);
   RUN(Requests_and_replies_pass_those_that_wait);
   mock_stop(&hsm);
   return CHECK_END();

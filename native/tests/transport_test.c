@@ -4,8 +4,9 @@
 #include <unistd.h>
 
 #include "application.h"
-#include "check.h"
+#include "base/log.h"
 #include "base/protocol.g.h"
+#include "check.h"
 #include "session/operation.h"
 #include "transport/tls.h"
 
@@ -40,7 +41,7 @@ static void Repeated_creation_makes_one_key(void) {
   finalize();
 }
 
-static void Multi_part_operation_at_an_older_HSM_ends_with_its_connection(void) {
+static void Multi_part_operation_survives_the_end_of_its_connection(void) {
   initialize();
   CK_SESSION_HANDLE h = open_session();
   static CK_BYTE data[SR_STREAM_PART + 1];
@@ -50,15 +51,16 @@ static void Multi_part_operation_at_an_older_HSM_ends_with_its_connection(void) 
   CHECK_EQUAL(C_SignUpdate(h, data, sizeof data), CKR_OK);
   atomic_store(&hsm.control->fault_function, SR_FUNCTION_FINISH);
   atomic_store(&hsm.control->fault, MOCK_CLOSE);
-  CHECK_EQUAL(C_SignFinal(h, out, &length), CKR_OPERATION_NOT_INITIALIZED);
-  CHECK_EQUAL(sign(h, 1), CKR_OK);  // although the operation is still open in the HSM
-  CHECK_EQUAL(C_SignInit(h, &ecdsa_sha256, 1), CKR_OK);
-  CHECK_EQUAL(C_SignUpdate(h, data, sizeof data), CKR_OK);
-  atomic_store(&hsm.control->fault, MOCK_CLOSE);
-  CHECK_EQUAL(C_SignFinal(h, out, &length), CKR_OPERATION_NOT_INITIALIZED);
-  CHECK_EQUAL(C_SignInit(h, &ecdsa_sha256, 1), CKR_OK);
-  CHECK_EQUAL(C_SignUpdate(h, data, sizeof data), CKR_OK);
   CHECK_EQUAL(C_SignFinal(h, out, &length), CKR_OK);
+  finalize();
+}
+
+static void HSM_that_is_too_old_is_named_as_the_cause(void) {
+  mock_reset(&hsm);
+  hsm.control->is_too_old = 1;
+  CHECK_EQUAL(C_Initialize(NULL), CKR_OK);
+  CHECK_EQUAL(C_GetTokenInfo(slot, &(CK_TOKEN_INFO){0}), CKR_TOKEN_NOT_PRESENT);
+  CHECK(strstr(sr_last_cause(), "the HSM is too old for this client. Upgrade it") != NULL);
   finalize();
 }
 
@@ -222,7 +224,8 @@ int main(void) {
   RUN(Repeated_creation_makes_one_key);
   RUN(No_ticket_is_presented_while_the_logout_is_pending);
   RUN(Both_sides_renew_their_TLS_keys);
-  RUN(Multi_part_operation_at_an_older_HSM_ends_with_its_connection);
+  RUN(Multi_part_operation_survives_the_end_of_its_connection);
+  RUN(HSM_that_is_too_old_is_named_as_the_cause);
   RUN(Token_is_not_present_until_the_HSM_was_reached_once);
 #ifdef CAN_FORK
   RUN(Forked_child_initialises_again_without_disturbing_its_parent);

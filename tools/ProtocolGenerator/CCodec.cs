@@ -47,9 +47,13 @@ internal sealed class CCodec(Schema schema)
         Line("/* Whether a request may be sent again when its answer was lost: enum sr_retry of call.h. */");
         foreach (var function in _functions)
         {
-            Line(
-                $"#define SR_RETRY_OF_{Snake(function.Name)} SR_RETRY_{(function.MayRepeat ? "ALWAYS" : function.RepeatedFrom is { } from ? $"FROM_{from}" : "UNSENT")}"
-            );
+            var retry = function switch
+            {
+                { MayRepeat: true } => "ALWAYS",
+                { IsRecognised: true } => "RECOGNISED",
+                _ => "UNSENT",
+            };
+            Line($"#define SR_RETRY_OF_{Snake(function.Name)} SR_RETRY_{retry}");
         }
 
         foreach (var item in schema.Structs)
@@ -170,7 +174,7 @@ internal sealed class CCodec(Schema schema)
             Line("    (void)a;");
         }
 
-        Line($"    if (!sr_get_array(r, &fields) || fields != {item.Fields.Count}u) {{");
+        Line($"    if (!sr_get_array(r, &fields) || fields < {item.Fields.Count}u) {{");
         Line("        return false;");
         Line("    }");
         foreach (var field in item.Fields)
@@ -178,7 +182,7 @@ internal sealed class CCodec(Schema schema)
             Get(field, "out->" + Snake(field.Name), item.Name);
         }
 
-        Line("    return true;");
+        Line($"    return fields == {item.Fields.Count}u || sr_skip(r, fields - {item.Fields.Count}u);");
         Line("}");
     }
 

@@ -90,8 +90,12 @@ internal sealed class CSharpCodec(Schema schema)
         Line("}");
     }
 
-    private void Message(string name, string doc, IReadOnlyList<SchemaField> fields, string? function, bool recursive)
+    // An added field is a property, not a parameter, so that programs which construct the message still compile.
+    private void Message(string name, string doc, IReadOnlyList<SchemaField> all, string? function, bool recursive)
     {
+        var fields = all.Where(f => !f.IsAdded).ToList();
+        var added = all.Where(f => f.IsAdded).ToList();
+        string CountAdded(string version) => string.Join(" + ", added.Select(f => $"({version} >= {f.Since} ? 1 : 0)"));
         var asStruct = function is null;
         Line("");
         Line($"/// <summary>{Escape(doc)}</summary>");
@@ -109,6 +113,19 @@ internal sealed class CSharpCodec(Schema schema)
         if (function is not null)
         {
             Line($"    static int IWireFields<{name}>.Count => FieldCount;");
+            Line("");
+        }
+
+        if (function is not null && added.Count > 0)
+        {
+            Line($"    static int IWireFields<{name}>.CountAdded(ulong version) => {CountAdded("version")};");
+            Line("");
+        }
+
+        foreach (var field in added)
+        {
+            Line($"    /// <summary>From version {field.Since} of the protocol on: {Escape(field.Doc)}</summary>");
+            Line($"    public {TypeOf(field)} {Pascal(field.Name)} {{ get; init; }}");
             Line("");
         }
 
@@ -140,24 +157,35 @@ internal sealed class CSharpCodec(Schema schema)
             Line($"        var {Camel(field.Name)} = {ReadExpression(field, name)};");
         }
 
-        if (asStruct)
+        foreach (var field in added)
         {
-            Line("        reader.ReadEndArray();");
+            Line($"        var {Camel(field.Name)} = Fields.HasAdded(reader, {field.Since}) ? {ReadExpression(field, name)} : null;");
         }
 
-        Line($"        return new {name}({string.Join(", ", fields.Select(f => Camel(f.Name)))});");
+        if (asStruct)
+        {
+            Line($"        Fields.End(reader, \"{name}\");");
+        }
+
+        var initializer = added.Count == 0 ? "" : $" {{ {string.Join(", ", added.Select(f => $"{Pascal(f.Name)} = {Camel(f.Name)}"))} }}";
+        Line($"        return new {name}({string.Join(", ", fields.Select(f => Camel(f.Name)))}){initializer};");
         Line("    }");
         Line("");
         Line("    public void Write(CborWriter writer)");
         Line("    {");
         if (asStruct)
         {
-            Line("        writer.WriteStartArray(FieldCount);");
+            Line($"        writer.WriteStartArray(FieldCount{(added.Count == 0 ? "" : " + " + CountAdded("FieldWriter.VersionOf(writer)"))});");
         }
 
         foreach (var field in fields)
         {
             Line($"        {WriteStatement(field)};");
+        }
+
+        foreach (var field in added)
+        {
+            Line($"        if (FieldWriter.VersionOf(writer) >= {field.Since}) {WriteStatement(field)};");
         }
 
         if (asStruct)

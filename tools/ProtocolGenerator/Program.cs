@@ -16,7 +16,7 @@ var broken = Released.Broken(Schema.Load(Path.Combine(root, "src/shared/Strongro
 if (broken.Length > 0)
 {
     Console.Error.WriteLine(
-        $"released programs would no longer understand protocol.json: {string.Join("; ", broken)}.\nLeave released messages as they are and add a new function beside them."
+        $"released programs would no longer understand protocol.json: {string.Join("; ", broken)}.\nLeave released fields as they are. Append a field with 'since' and a new version, or add a function."
     );
     return 1;
 }
@@ -32,7 +32,7 @@ if (args is [_, _, var folder])
     return 0;
 }
 
-var c = new CCodec(schema);
+var c = new CCodec(schema.WithoutAddedFields()); // The C client encodes a request before it knows the HSM's version.
 var numbers = new Pkcs11Numbers(Path.Combine(root, "native/include"));
 var files = new (string Path, string Text)[]
 {

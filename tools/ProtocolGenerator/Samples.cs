@@ -13,6 +13,9 @@ internal sealed class Samples(Schema schema)
     private const byte Undefined = 0xF7; // an item that no message contains
     private const int MaxNesting = 2;
 
+    // A field of a later version: [1, h'01', "a", true, null]
+    private static readonly byte[] AddedField = [0x85, 1, 0x41, 1, 0x61, (byte)'a', 0xF5, Null];
+
     private enum Shape
     {
         Empty,
@@ -103,8 +106,11 @@ internal sealed class Samples(Schema schema)
             _ => Members(schema.Structs.Single(known => known.Name == field.Type), shape, nesting),
         };
 
-    private List<byte[]> Members(SchemaStruct known, Shape shape, int nesting) =>
-        [Head(4, known.Fields.Count), .. known.Fields.SelectMany(member => Items(member, shape, nesting))];
+    private List<byte[]> Members(SchemaStruct known, Shape shape, int nesting)
+    {
+        byte[][] added = shape == Shape.Full ? [AddedField] : [];
+        return [Head(4, known.Fields.Count + added.Length), .. known.Fields.SelectMany(member => Items(member, shape, nesting)), .. added];
+    }
 
     // RFC 8949, 3: integers have their shortest form.
     private static byte[] Head(int major, int value)

@@ -44,7 +44,7 @@ internal sealed record Schema(
                         Text(f, "name"),
                         Text(f, "channel"),
                         f.TryGetProperty("once", out var once) ? once.GetString()! : "",
-                        f.TryGetProperty("repeatedFrom", out var from) ? from.GetInt32() : null,
+                        f.TryGetProperty("recognised", out var recognised) && recognised.GetBoolean(),
                         Text(f, "doc"),
                         Fields(f.GetProperty("request")),
                         Fields(f.GetProperty("reply"))
@@ -53,6 +53,17 @@ internal sealed record Schema(
         );
         schema.Check();
         return schema;
+    }
+
+    /// <summary>Returns the messages as every version has them.</summary>
+    public Schema WithoutAddedFields()
+    {
+        static SchemaField[] Common(IEnumerable<SchemaField> fields) => [.. fields.Where(f => !f.IsAdded)];
+        return this with
+        {
+            Structs = [.. Structs.Select(s => s with { Fields = Common(s.Fields) })],
+            Functions = [.. Functions.Select(f => f with { Request = Common(f.Request), Reply = Common(f.Reply) })],
+        };
     }
 
     private void Check()
@@ -72,6 +83,22 @@ internal sealed record Schema(
             {
                 throw new InvalidDataException($"{owner}.{field.Name}: bytes and text need a 'max'");
             }
+
+            if (field.IsAdded && (!field.Optional || field.Since > Versions[^1]))
+            {
+                throw new InvalidDataException($"{owner}.{field.Name}: a field with 'since' must be optional, and its version must be in 'versions'");
+            }
+        }
+
+        var lists = Structs.Select(s => s.Fields).Concat(Functions.SelectMany(f => new[] { f.Request, f.Reply }));
+        if (lists.FirstOrDefault(list => !list.SequenceEqual(list.OrderBy(f => f.Since))) is { } unordered)
+        {
+            throw new InvalidDataException($"{unordered.First(f => f.IsAdded).Name}: fields with 'since' come last, in the order of their versions");
+        }
+
+        if (Functions.FirstOrDefault(f => f.Channel == "control" && f.Request.Any(field => field.IsAdded)) is { } control)
+        {
+            throw new InvalidDataException($"{control.Name}: a client of the control channel does not learn the HSM's version. Add a function instead");
         }
 
         if (Functions.Select(f => f.Number).Distinct().Count() != Functions.Count)
@@ -94,6 +121,7 @@ internal sealed record Schema(
                     Number(f, "max"),
                     Number(f, "list"),
                     f.TryGetProperty("optional", out var o) && o.GetBoolean(),
+                    Number(f, "since"),
                     Text(f, "doc")
                 )),
         ];
@@ -109,13 +137,13 @@ internal sealed record SchemaStruct(string Name, string Doc, IReadOnlyList<Schem
 
 /// <summary>One function of the protocol.</summary>
 /// <param name="Once">Why a client must not repeat the request if the reply was lost; empty if it may.</param>
-/// <param name="RepeatedFrom">The version of the protocol from which it may repeat the request nevertheless.</param>
+/// <param name="IsRecognised">Whether it may repeat the request nevertheless, because the HSM recognises its id.</param>
 internal sealed record SchemaFunction(
     int Number,
     string Name,
     string Channel,
     string Once,
-    int? RepeatedFrom,
+    bool IsRecognised,
     string Doc,
     IReadOnlyList<SchemaField> Request,
     IReadOnlyList<SchemaField> Reply
@@ -134,7 +162,8 @@ internal enum FieldKind
 }
 
 /// <summary>One field of a message. A list also has a maximum number of items.</summary>
-internal sealed record SchemaField(string Name, string Type, int Max, int List, bool Optional, string Doc)
+/// <param name="Since">The version of the protocol that has added the field, or 0.</param>
+internal sealed record SchemaField(string Name, string Type, int Max, int List, bool Optional, int Since, string Doc)
 {
     public FieldKind Kind =>
         Type switch
@@ -147,4 +176,6 @@ internal sealed record SchemaField(string Name, string Type, int Max, int List, 
         };
 
     public bool IsList => List > 0;
+
+    public bool IsAdded => Since > 0;
 }

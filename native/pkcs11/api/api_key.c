@@ -2,15 +2,15 @@
 #include <string.h>
 
 #include "api/api_key.h"
-#include "session/attributes.h"
-#include "cluster/exchange.h"
-#include "cluster/mechanisms.h"
 #include "api/instance.h"
 #include "base/log.h"
+#include "cluster/exchange.h"
+#include "cluster/mechanisms.h"
+#include "session/attributes.h"
 
 // Whether CKM_GENERIC_SECRET_KEY_GEN can generate the template's key: a generic secret, or a key for one HMAC.
 static bool asks_for_generic_secret(CK_ATTRIBUTE_PTR template, CK_ULONG count) {
-  enum { MAX_COUNT = 128 };                  // longer templates are refused later, and their count may be invalid
+  enum { MAX_COUNT = 128 };             // longer templates are refused later, and their count may be invalid
   enum { DRAFT_SHA3_224_HMAC = 0x33 };  // first SHA-3 key type in the PKCS#11 draft's numbering
   CK_KEY_TYPE type = CKK_AES;
   for (CK_ULONG i = 0; template != NULL && count <= MAX_COUNT && i < count; i++)
@@ -83,11 +83,6 @@ CK_RV C_GenerateKeyPair(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism,
                               &request.private_template.count);
   if (rv == CKR_OK) {
     rv = sr_exchange_generate_key_pair(&s->caller, &call, &request, &reply);
-    // HSMs before 0.10.0 answer a repeated request with only the handle of the token key.
-    if (rv == CKR_OK && (reply.public_handle == 0 || reply.private_handle == 0))
-      rv = sr_refuse(CKR_FUNCTION_FAILED,
-                     "the key pair was created, but the handle of its session key was lost: destroy its token key and "
-                     "generate the pair again");
     if (rv == CKR_OK) rv = sr_session_give_new(s, reply.public_handle, phPublicKey);
     if (rv == CKR_OK) rv = sr_session_give_new(s, reply.private_handle, phPrivateKey);
     sr_call_end(&call);

@@ -175,8 +175,8 @@ static void begin_login(struct sr_cluster *cluster, CK_USER_TYPE type, const sr_
   sr_cluster_keep_ticket(cluster, SR_NEW_LOGIN, ticket, lifetime);
 }
 
-// An HSM that has not kept its reply to a login answers the repetition with "already logged in". Then only the ticket is
-// missing.
+// An HSM that has not kept its reply to a login answers the repetition with "already logged in". Then only the ticket
+// is missing.
 static CK_RV login(struct sr_session *s, CK_USER_TYPE type, const uint8_t *pin, size_t size) {
   struct sr_cluster *cluster = s->cluster;
   if (type == CKU_SO && cluster->has_deferred_open && cluster->sessions > cluster->rw_sessions &&
@@ -188,7 +188,7 @@ static CK_RV login(struct sr_session *s, CK_USER_TYPE type, const uint8_t *pin, 
   uint64_t home = sr_cluster_home(cluster);
   CK_RV rv = sr_exchange_login(&s->caller, &call, &request, &reply);
   bool again = rv == CKR_USER_ALREADY_LOGGED_IN && call.was_lost && !sr_cluster_is_logged_in(cluster);
-  if (rv == CKR_OK && type != CKU_CONTEXT_SPECIFIC) {
+  if (rv == CKR_OK) {
     begin_login(cluster, type, &reply.ticket, reply.lifetime);
     // If another HSM became home during the call, it may not know of the login yet.
     if (home != sr_cluster_home(cluster)) sr_cluster_reconnect_home(cluster, false);
@@ -219,16 +219,12 @@ static CK_RV confirm(struct sr_session *s, const uint8_t *pin, size_t size) {
   sr_login_for_use_reply reply;
   CK_RV rv = sr_exchange_login_for_use(&s->caller, &call, &request, &reply);
   sr_call_end(&call);
-  // HSMs of earlier releases do not have this request.
-  return rv == CKR_FUNCTION_NOT_SUPPORTED ? login(s, CKU_CONTEXT_SPECIFIC, pin, size) : rv;
+  return rv;
 }
 
 static CK_RV login_as(struct sr_session *s, CK_USER_TYPE type, const uint8_t *pin, size_t size) {
   if (type == CKU_CONTEXT_SPECIFIC) return confirm(s, pin, size);
-  if (type != CKU_SR_UNATTENDED_USER) return login(s, type, pin, size);
-  CK_RV rv = login(s, SR_USER_TYPE_UNATTENDED_USER, pin, size);
-  // HSMs before 0.8.0 do not know this type.
-  return rv == CKR_USER_TYPE_INVALID ? login(s, CKU_USER, pin, size) : rv;
+  return login(s, type == CKU_SR_UNATTENDED_USER ? SR_USER_TYPE_UNATTENDED_USER : type, pin, size);
 }
 
 static bool is_unknown(CK_USER_TYPE type) { return type > CKU_CONTEXT_SPECIFIC && type != CKU_SR_UNATTENDED_USER; }
@@ -290,14 +286,6 @@ CK_RV C_Logout(CK_SESSION_HANDLE hSession) {
   return sr_leave_session(s, logout(s->cluster));
 }
 
-// An HSM that does not recognise a repeated change of a PIN can refuse it because the first attempt has succeeded.
-static CK_RV explain_refused_change(const struct sr_call *call, CK_RV rv) {
-  if (rv == CKR_OK || !call->was_lost || call->outcome != SR_ANSWERED) return rv;
-  return sr_refuse(CKR_DEVICE_ERROR,
-                   "the PIN may have been changed: the reply was lost, and the repetition was refused: %s",
-                   call->cause);
-}
-
 CK_RV C_SetPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pOldPin, CK_ULONG ulOldLen, CK_UTF8CHAR_PTR pNewPin,
                CK_ULONG ulNewLen) {
   struct sr_session *s;
@@ -311,7 +299,6 @@ CK_RV C_SetPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pOldPin, CK_ULONG ulO
       .session = s->id, .old_pin = {pOldPin, ulOldLen, true}, .new_pin = {pNewPin, ulNewLen, true}};
   sr_set_pin_reply reply;
   rv = sr_exchange_set_pin(&s->caller, &call, &request, &reply);
-  if (call.has_met_old_hsm) rv = explain_refused_change(&call, rv);
   sr_call_end(&call);
   if (rv == CKR_OK) {
     // The change has ended the login at the other HSMs.
@@ -320,6 +307,14 @@ CK_RV C_SetPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pOldPin, CK_ULONG ulO
     sr_cluster_reset_others(s->cluster);
   }
   return sr_leave_session(s, rv);
+}
+
+// Another HSM does not recognise a repeated InitPin, and can refuse it because the first attempt has succeeded.
+static CK_RV explain_refused_change(const struct sr_call *call, CK_RV rv) {
+  if (rv == CKR_OK || !call->was_lost || call->outcome != SR_ANSWERED) return rv;
+  return sr_refuse(CKR_DEVICE_ERROR,
+                   "the PIN may have been changed: the reply was lost, and the repetition was refused: %s",
+                   call->cause);
 }
 
 // For a logged-in admin, who is the token's security officer. With "user:password", this creates the crypto user, or

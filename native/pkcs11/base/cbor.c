@@ -192,6 +192,28 @@ bool sr_get_null(sr_reader *r) {
   return true;
 }
 
+static bool skip_item(sr_reader *r, size_t *nested) {
+  uint64_t number;
+  sr_bytes string;
+  bool flag;
+  if (r->offset >= r->size) return false;
+  unsigned major = r->data[r->offset] >> 5;
+  if (major == UINT) return sr_get_uint(r, &number);
+  if (major == BYTES || major == TEXT) return get_string(r, major, &string, SIZE_MAX);
+  if (major == ARRAY) return sr_get_array(r, nested);
+  return sr_get_null(r) || sr_get_bool(r, &flag);
+}
+
+// Counts the items of nested arrays instead of recursing, so no depth can exhaust the stack.
+bool sr_skip(sr_reader *r, size_t count) {
+  for (uint64_t left = count; left > 0; left--) {
+    size_t nested = 0;
+    if (!skip_item(r, &nested)) return false;
+    left += nested;
+  }
+  return true;
+}
+
 void *sr_arena_take(sr_arena *a, size_t size) {
   if (size > SR_ARENA_LIMIT - a->taken) return NULL;
   struct sr_arena_block *block = calloc(1, sizeof *block + size);

@@ -76,7 +76,8 @@ bool sr_get_uint(sr_reader *r, uint64_t *value);
 bool sr_get_bytes(sr_reader *r, sr_bytes *out, size_t max);
 bool sr_get_text(sr_reader *r, sr_bytes *out, size_t max);  // UTF-8 is checked
 bool sr_get_bool(sr_reader *r, bool *value);
-bool sr_get_null(sr_reader *r);  // if null is next, consumes it and returns true; otherwise changes nothing
+bool sr_get_null(sr_reader *r);            // if null is next, consumes it and returns true; otherwise changes nothing
+bool sr_skip(sr_reader *r, size_t count);  // skips fields that a later version of the protocol has added
 
 void *sr_arena_take(sr_arena *a,
                     size_t size);  // zeroed and aligned; NULL if there is not enough memory or the limit is exceeded

@@ -5,7 +5,7 @@ static bool get_sr_kms_server(sr_reader *r, sr_arena *a, sr_kms_server *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 64u)) {
@@ -14,14 +14,14 @@ static bool get_sr_kms_server(sr_reader *r, sr_arena *a, sr_kms_server *out)
     if (!sr_get_bytes(r, &out->public_key, 32u)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static bool get_sr_key_partner(sr_reader *r, sr_arena *a, sr_key_partner *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 64u)) {
@@ -30,7 +30,7 @@ static bool get_sr_key_partner(sr_reader *r, sr_arena *a, sr_key_partner *out)
     if (!sr_get_bytes(r, &out->public_key, 32u)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static void put_sr_sealed_token(sr_writer *w, const sr_sealed_token *r)
@@ -43,7 +43,7 @@ static bool get_sr_made_token(sr_reader *r, sr_arena *a, sr_made_token *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 3u) {
+    if (!sr_get_array(r, &fields) || fields < 3u) {
         return false;
     }
     if (!sr_get_bytes(r, &out->token, 16384u)) {
@@ -55,7 +55,7 @@ static bool get_sr_made_token(sr_reader *r, sr_arena *a, sr_made_token *out)
     if (!sr_get_bytes(r, &out->public_key, 8192u)) {
         return false;
     }
-    return true;
+    return fields == 3u || sr_skip(r, fields - 3u);
 }
 
 static void put_sr_key_token(sr_writer *w, const sr_key_token *r)
@@ -69,7 +69,7 @@ static bool get_sr_renewed_token(sr_reader *r, sr_arena *a, sr_renewed_token *ou
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_bytes(r, &out->token, 16384u)) {
@@ -78,14 +78,14 @@ static bool get_sr_renewed_token(sr_reader *r, sr_arena *a, sr_renewed_token *ou
     if (!sr_get_text(r, &out->cause, 256u)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static bool get_sr_token_epoch(sr_reader *r, sr_arena *a, sr_token_epoch *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 4u) {
+    if (!sr_get_array(r, &fields) || fields < 4u) {
         return false;
     }
     if (!sr_get_uint(r, &out->epoch)) {
@@ -100,14 +100,14 @@ static bool get_sr_token_epoch(sr_reader *r, sr_arena *a, sr_token_epoch *out)
     if (!sr_get_text(r, &out->waits_for, 1024u)) {
         return false;
     }
-    return true;
+    return fields == 4u || sr_skip(r, fields - 4u);
 }
 
 static bool get_sr_key_end(sr_reader *r, sr_arena *a, sr_key_end *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 3u) {
+    if (!sr_get_array(r, &fields) || fields < 3u) {
         return false;
     }
     if (!sr_get_text(r, &out->key, 36u)) {
@@ -119,7 +119,7 @@ static bool get_sr_key_end(sr_reader *r, sr_arena *a, sr_key_end *out)
     if (!sr_get_uint(r, &out->version)) {
         return false;
     }
-    return true;
+    return fields == 3u || sr_skip(r, fields - 3u);
 }
 
 static void put_sr_setting(sr_writer *w, const sr_setting *r)
@@ -133,7 +133,7 @@ static bool get_sr_setting(sr_reader *r, sr_arena *a, sr_setting *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 32u)) {
@@ -142,7 +142,7 @@ static bool get_sr_setting(sr_reader *r, sr_arena *a, sr_setting *out)
     if (!sr_get_text(r, &out->value, 32u)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static void put_sr_attribute(sr_writer *w, const sr_attribute *r, bool may_nest)
@@ -171,7 +171,7 @@ static void put_sr_attribute(sr_writer *w, const sr_attribute *r, bool may_nest)
 static bool get_sr_attribute(sr_reader *r, sr_arena *a, sr_attribute *out, bool may_nest)
 {
     size_t fields = 0;
-    if (!sr_get_array(r, &fields) || fields != 3u) {
+    if (!sr_get_array(r, &fields) || fields < 3u) {
         return false;
     }
     if (!sr_get_uint(r, &out->type)) {
@@ -202,13 +202,13 @@ static bool get_sr_attribute(sr_reader *r, sr_arena *a, sr_attribute *out, bool 
         out->nested.count = nested_items_count;
         out->nested.present = true;
     }
-    return true;
+    return fields == 3u || sr_skip(r, fields - 3u);
 }
 
 static bool get_sr_attribute_result(sr_reader *r, sr_arena *a, sr_attribute_result *out)
 {
     size_t fields = 0;
-    if (!sr_get_array(r, &fields) || fields != 4u) {
+    if (!sr_get_array(r, &fields) || fields < 4u) {
         return false;
     }
     if (!sr_get_uint(r, &out->type)) {
@@ -242,7 +242,7 @@ static bool get_sr_attribute_result(sr_reader *r, sr_arena *a, sr_attribute_resu
         out->nested.count = nested_items_count;
         out->nested.present = true;
     }
-    return true;
+    return fields == 4u || sr_skip(r, fields - 4u);
 }
 
 static void put_sr_derivation_part(sr_writer *w, const sr_derivation_part *r)
@@ -312,7 +312,7 @@ static bool get_sr_mechanism_info(sr_reader *r, sr_arena *a, sr_mechanism_info *
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 6u) {
+    if (!sr_get_array(r, &fields) || fields < 6u) {
         return false;
     }
     if (!sr_get_uint(r, &out->number)) {
@@ -333,14 +333,14 @@ static bool get_sr_mechanism_info(sr_reader *r, sr_arena *a, sr_mechanism_info *
     if (!sr_get_bool(r, &out->multipart)) {
         return false;
     }
-    return true;
+    return fields == 6u || sr_skip(r, fields - 6u);
 }
 
 static bool get_sr_user(sr_reader *r, sr_arena *a, sr_user *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 5u) {
+    if (!sr_get_array(r, &fields) || fields < 5u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 31u)) {
@@ -358,7 +358,7 @@ static bool get_sr_user(sr_reader *r, sr_arena *a, sr_user *out)
     if (!sr_get_bool(r, &out->approves)) {
         return false;
     }
-    return true;
+    return fields == 5u || sr_skip(r, fields - 5u);
 }
 
 static void put_sr_key_user(sr_writer *w, const sr_key_user *r)
@@ -371,20 +371,20 @@ static bool get_sr_key_user(sr_reader *r, sr_arena *a, sr_key_user *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 1u) {
+    if (!sr_get_array(r, &fields) || fields < 1u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 31u)) {
         return false;
     }
-    return true;
+    return fields == 1u || sr_skip(r, fields - 1u);
 }
 
 static bool get_sr_user_key(sr_reader *r, sr_arena *a, sr_user_key *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 4u) {
+    if (!sr_get_array(r, &fields) || fields < 4u) {
         return false;
     }
     if (!sr_get_uint(r, &out->key)) {
@@ -399,7 +399,7 @@ static bool get_sr_user_key(sr_reader *r, sr_arena *a, sr_user_key *out)
     if (!sr_get_uint(r, &out->other_users)) {
         return false;
     }
-    return true;
+    return fields == 4u || sr_skip(r, fields - 4u);
 }
 
 static void put_sr_query_term(sr_writer *w, const sr_query_term *r)
@@ -421,7 +421,7 @@ static void put_sr_query_term(sr_writer *w, const sr_query_term *r)
 static bool get_sr_found_key(sr_reader *r, sr_arena *a, sr_found_key *out)
 {
     size_t fields = 0;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_uint(r, &out->handle)) {
@@ -443,7 +443,7 @@ static bool get_sr_found_key(sr_reader *r, sr_arena *a, sr_found_key *out)
     out->attributes.items = attributes_items;
     out->attributes.count = attributes_items_count;
     out->attributes.present = true;
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static void put_sr_approval(sr_writer *w, const sr_approval *r)
@@ -458,7 +458,7 @@ static bool get_sr_trust_anchor(sr_reader *r, sr_arena *a, sr_trust_anchor *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_uint(r, &out->reference)) {
@@ -467,14 +467,14 @@ static bool get_sr_trust_anchor(sr_reader *r, sr_arena *a, sr_trust_anchor *out)
     if (!sr_get_text(r, &out->certificates, 7000u)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static bool get_sr_removed_hsm(sr_reader *r, sr_arena *a, sr_removed_hsm *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_text(r, &out->hsm, 32u)) {
@@ -483,14 +483,14 @@ static bool get_sr_removed_hsm(sr_reader *r, sr_arena *a, sr_removed_hsm *out)
     if (!sr_get_uint(r, &out->removed)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static bool get_sr_hsm_place(sr_reader *r, sr_arena *a, sr_hsm_place *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 4u) {
+    if (!sr_get_array(r, &fields) || fields < 4u) {
         return false;
     }
     if (!sr_get_text(r, &out->hsm, 32u)) {
@@ -505,14 +505,14 @@ static bool get_sr_hsm_place(sr_reader *r, sr_arena *a, sr_hsm_place *out)
     if (!sr_get_text(r, &out->zone, 32u)) {
         return false;
     }
-    return true;
+    return fields == 4u || sr_skip(r, fields - 4u);
 }
 
 static bool get_sr_quorum_token(sr_reader *r, sr_arena *a, sr_quorum_token *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 7u) {
+    if (!sr_get_array(r, &fields) || fields < 7u) {
         return false;
     }
     if (!sr_get_text(r, &out->user, 31u)) {
@@ -536,14 +536,14 @@ static bool get_sr_quorum_token(sr_reader *r, sr_arena *a, sr_quorum_token *out)
     if (!sr_get_uint(r, &out->seconds)) {
         return false;
     }
-    return true;
+    return fields == 7u || sr_skip(r, fields - 7u);
 }
 
 static bool get_sr_audit_segment(sr_reader *r, sr_arena *a, sr_audit_segment *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 6u) {
+    if (!sr_get_array(r, &fields) || fields < 6u) {
         return false;
     }
     if (!sr_get_uint(r, &out->number)) {
@@ -564,14 +564,14 @@ static bool get_sr_audit_segment(sr_reader *r, sr_arena *a, sr_audit_segment *ou
     if (!sr_get_uint(r, &out->opened)) {
         return false;
     }
-    return true;
+    return fields == 6u || sr_skip(r, fields - 6u);
 }
 
 static bool get_sr_former_hsm(sr_reader *r, sr_arena *a, sr_former_hsm *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_text(r, &out->hsm, 32u)) {
@@ -580,14 +580,14 @@ static bool get_sr_former_hsm(sr_reader *r, sr_arena *a, sr_former_hsm *out)
     if (!sr_get_uint(r, &out->left)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static bool get_sr_certificate_life(sr_reader *r, sr_arena *a, sr_certificate_life *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 4u) {
+    if (!sr_get_array(r, &fields) || fields < 4u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 64u)) {
@@ -602,27 +602,27 @@ static bool get_sr_certificate_life(sr_reader *r, sr_arena *a, sr_certificate_li
     if (!sr_get_uint(r, &out->warning)) {
         return false;
     }
-    return true;
+    return fields == 4u || sr_skip(r, fields - 4u);
 }
 
 static bool get_sr_disk(sr_reader *r, sr_arena *a, sr_disk *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 1u) {
+    if (!sr_get_array(r, &fields) || fields < 1u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 64u)) {
         return false;
     }
-    return true;
+    return fields == 1u || sr_skip(r, fields - 1u);
 }
 
 static bool get_sr_store_member(sr_reader *r, sr_arena *a, sr_store_member *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 2u) {
+    if (!sr_get_array(r, &fields) || fields < 2u) {
         return false;
     }
     if (!sr_get_text(r, &out->name, 64u)) {
@@ -631,14 +631,14 @@ static bool get_sr_store_member(sr_reader *r, sr_arena *a, sr_store_member *out)
     if (!sr_get_bool(r, &out->up)) {
         return false;
     }
-    return true;
+    return fields == 2u || sr_skip(r, fields - 2u);
 }
 
 static bool get_sr_pending_request(sr_reader *r, sr_arena *a, sr_pending_request *out)
 {
     size_t fields = 0;
     (void)a;
-    if (!sr_get_array(r, &fields) || fields != 9u) {
+    if (!sr_get_array(r, &fields) || fields < 9u) {
         return false;
     }
     if (!sr_get_uint(r, &out->number)) {
@@ -668,7 +668,7 @@ static bool get_sr_pending_request(sr_reader *r, sr_arena *a, sr_pending_request
     if (!sr_get_bool(r, &out->used)) {
         return false;
     }
-    return true;
+    return fields == 9u || sr_skip(r, fields - 9u);
 }
 
 bool sr_write_hello(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_hello_request *r)

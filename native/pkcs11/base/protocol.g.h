@@ -9,7 +9,7 @@
 #define SR_LIMIT_DEPTH 8u
 #define SR_LIMIT_BATCH 128u
 #define SR_ALPN "strongroom/1"
-#define SR_PROTOCOL_VERSIONS 1u, 2u, 3u, 4u
+#define SR_PROTOCOL_VERSIONS 4u, 5u
 
 /* What an operation does with a key. */
 #define SR_USE_ENCRYPT 1u
@@ -46,7 +46,7 @@
 #define SR_SHAPE_CLOUD_HSM_SP800108 17u
 #define SR_SHAPE_ENCRYPT_DATA 18u
 
-/* Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11. UnattendedUser is only for Login: a crypto user, whose wrong password counts once, however many programs send it. HSMs before 0.8.0 refuse it. */
+/* Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11. UnattendedUser is only for Login: a crypto user, whose wrong password counts once, however many programs send it. */
 #define SR_USER_TYPE_SO 0u
 #define SR_USER_TYPE_USER 1u
 #define SR_USER_TYPE_CONTEXT_SPECIFIC 2u
@@ -93,10 +93,18 @@
 #define SR_APPROVED_OPERATION_REPLACE_PASSWORD 13u
 #define SR_APPROVED_OPERATION_END_LOGINS 14u
 
-/* Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS. */
+/* Values that a reply can have instead of a PKCS#11 return value. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS. */
 #define SR_STATUS_BEHIND 65536u
 #define SR_STATUS_LAST_HSM 65537u
 #define SR_STATUS_LAST_HOLDER 65538u
+
+/* Why a request was refused, if its rv is not precise enough. A client treats an unknown code as Other. ApprovalNeeded: the login has no approvals for the operation. ApprovalPending: a request waits for admins. TooFewAdmins: too few admins have given their passwords, and no request was opened. SecondFactorMissing: an admin must also sign a statement. FormerPasswordValid: ReplacePassword would end an overlap. */
+#define SR_REFUSAL_CODE_OTHER 0u
+#define SR_REFUSAL_CODE_APPROVAL_NEEDED 1u
+#define SR_REFUSAL_CODE_APPROVAL_PENDING 2u
+#define SR_REFUSAL_CODE_TOO_FEW_ADMINS 3u
+#define SR_REFUSAL_CODE_SECOND_FACTOR_MISSING 4u
+#define SR_REFUSAL_CODE_FORMER_PASSWORD_VALID 5u
 
 /* The state of an HSM. Sealed: it waits until its root of trust is unlocked. Blank: it has no cluster yet. Unaccepted: its store was restored, is older than the HSM remembers, or has damaged records, and an admin must accept it. */
 #define SR_HSM_STATE_BLANK 1u
@@ -269,8 +277,8 @@
 #define SR_RETRY_OF_login_for_use SR_RETRY_ALWAYS
 #define SR_RETRY_OF_logout SR_RETRY_ALWAYS
 #define SR_RETRY_OF_renew_ticket SR_RETRY_ALWAYS
-#define SR_RETRY_OF_set_pin SR_RETRY_FROM_3
-#define SR_RETRY_OF_init_pin SR_RETRY_FROM_3
+#define SR_RETRY_OF_set_pin SR_RETRY_RECOGNISED
+#define SR_RETRY_OF_init_pin SR_RETRY_RECOGNISED
 #define SR_RETRY_OF_init_token SR_RETRY_ALWAYS
 #define SR_RETRY_OF_reset_cluster SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_token_info SR_RETRY_ALWAYS
@@ -301,8 +309,8 @@
 #define SR_RETRY_OF_perform SR_RETRY_ALWAYS
 #define SR_RETRY_OF_perform_for SR_RETRY_ALWAYS
 #define SR_RETRY_OF_begin SR_RETRY_ALWAYS
-#define SR_RETRY_OF_update SR_RETRY_FROM_3
-#define SR_RETRY_OF_finish SR_RETRY_FROM_3
+#define SR_RETRY_OF_update SR_RETRY_RECOGNISED
+#define SR_RETRY_OF_finish SR_RETRY_RECOGNISED
 #define SR_RETRY_OF_cancel SR_RETRY_ALWAYS
 #define SR_RETRY_OF_generate_random SR_RETRY_ALWAYS
 #define SR_RETRY_OF_seed_random SR_RETRY_ALWAYS
@@ -773,7 +781,7 @@ typedef struct sr_login_reply {
 bool sr_write_login(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_login_request *r);
 bool sr_read_login(sr_reader *r, sr_arena *a, sr_login_reply *out);
 
-/* C_Login with CKU_CONTEXT_SPECIFIC. The logged-in user confirms one operation with a key that needs this (CKA_ALWAYS_AUTHENTICATE): the one that was started in this session. Programs of earlier releases send Login instead, which confirms the instance's next use of such a key. */
+/* C_Login with CKU_CONTEXT_SPECIFIC. The logged-in user confirms one operation with a key that needs this (CKA_ALWAYS_AUTHENTICATE): the one that was started in this session. */
 typedef struct sr_login_for_use_request {
     uint64_t session; /* session id */
     uint64_t use; /* Use; 0: the next operation without a C_…Init function (wrap, unwrap, derive) */
@@ -1589,7 +1597,7 @@ typedef struct sr_read_audit_reply {
 bool sr_write_read_audit(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_read_audit_request *r);
 bool sr_read_read_audit(sr_reader *r, sr_arena *a, sr_read_audit_reply *out);
 
-/* Lists the former HSMs, whose audit logs no present HSM has. For admins. Since 0.10.0. */
+/* Lists the former HSMs, whose audit logs no present HSM has. For admins. */
 typedef struct sr_list_former_hsms_request {
     sr_bytes after; /* empty, or the last HSM of the previous page */
 } sr_list_former_hsms_request;
@@ -1733,7 +1741,7 @@ typedef struct sr_get_health_reply {
 bool sr_write_get_health(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_health_request *r);
 bool sr_read_get_health(sr_reader *r, sr_arena *a, sr_get_health_reply *out);
 
-/* Returns which disks of this HSM are full. No login needed. Logins and uses of keys still work then, but changes are refused. (This can't be a field of GetHealth, because released clients refuse additional fields.) */
+/* Returns which disks of this HSM are full. No login needed. Logins and uses of keys still work then, but changes are refused. */
 typedef struct sr_get_full_disks_request {
     char unused; /* no fields */
 } sr_get_full_disks_request;
@@ -1783,7 +1791,7 @@ typedef struct sr_request_next_key_reply {
 bool sr_write_request_next_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_request_next_key_request *r);
 bool sr_read_request_next_key(sr_reader *r, sr_arena *a, sr_request_next_key_reply *out);
 
-/* Returns what a client must remember to reach the cluster after planned changes. A client accepts the reply only from a server that has proved the present key in the TLS handshake. No login needed. Since 0.10.0. */
+/* Returns what a client must remember to reach the cluster after planned changes. A client accepts the reply only from a server that has proved the present key in the TLS handshake. No login needed. */
 typedef struct sr_get_cluster_trust_request {
     char unused; /* no fields */
 } sr_get_cluster_trust_request;
@@ -2667,7 +2675,7 @@ typedef struct sr_delete_quorum_tokens_reply {
 bool sr_write_delete_quorum_tokens(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_delete_quorum_tokens_request *r);
 bool sr_read_delete_quorum_tokens(sr_reader *r, sr_arena *a, sr_delete_quorum_tokens_reply *out);
 
-/* Deletes one of the admin's own tokens, if it exists. Since 0.11.0. */
+/* Deletes one of the admin's own tokens, if it exists. */
 typedef struct sr_delete_quorum_token_request {
     sr_bytes approval_data; /* of the token */
 } sr_delete_quorum_token_request;

@@ -53,7 +53,6 @@ struct sr_cluster {
   _Atomic uint64_t renew_at, list_at, return_at;
   _Atomic bool is_user;                    // the ticket is not an admin's
   _Atomic bool only_tls;                   // no link moves to a local socket
-  _Atomic bool lacks_prefetch;             // the home is of an earlier release
   _Atomic bool has_deferred_open;          // the home may not know all open sessions
   _Atomic unsigned sessions, rw_sessions;  // including those that are being opened
   _Atomic unsigned sessions_with_state;    // those that have something at the home that no other HSM has

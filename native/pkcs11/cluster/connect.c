@@ -108,7 +108,6 @@ static enum sr_io take_hello(struct steps *s, struct sr_call *call) {
              (const char *)reply.cluster.data, wanted);
     return SR_IO_UNTRUSTED;
   }
-  s->connection->version = reply.version;
   snprintf(s->attempt->id, sizeof s->attempt->id, "%.*s", (int)reply.hsm.size, (const char *)reply.hsm.data);
   return prove(s->cluster, &reply, s->proof) ? SR_IO_OK
                                              : fail(s, SR_IO_CLOSED, "Attach", "cannot sign with the instance's key");
@@ -127,6 +126,8 @@ static enum sr_io say_hello(struct steps *s) {
   sr_write_hello(&call.frame, call.id, call.epoch, call.sequence, &request);
   enum sr_io io = ask(s, &call, "Hello");
   if (io == SR_IO_OK) io = take_hello(s, &call);
+  else if (call.rv == CKR_FUNCTION_NOT_SUPPORTED)
+    fail(s, io, "Hello", "the HSM is too old for this client. Upgrade it to Strongroom 0.11.0 or later");
   // The HSM checks the client's certificate after the handshake, and then only closes the connection.
   else if (io == SR_IO_CLOSED && sr_tls_is_own_certificate_expired(s->connection->tls))
     fail(s, io, "Hello", "the HSM closed the connection. This client's certificate has expired: renew it");
@@ -206,7 +207,7 @@ static enum sr_io reset(struct steps *s) {
   return io == SR_IO_OK ? greet(s) : io;
 }
 
-// HSMs of older releases refuse this request. Then the list in the configuration is used.
+// If the HSM refuses, the list in the configuration is used.
 static enum sr_io ask_for_list(struct steps *s) {
   struct sr_call call;
   sr_list_hsms_reply reply;

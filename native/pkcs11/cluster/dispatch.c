@@ -37,9 +37,7 @@ static bool is_alive(struct sr_cluster *cluster, struct sr_link *link) {
 static void attempt(struct sr_caller *caller, struct sr_call *call, uint64_t where, bool leaves_state,
                     struct sr_lease *lease) {
   if (!sr_pool_borrow(caller, where, lease, call)) return;
-  call->has_met_old_hsm |= lease->place->link.connection.version < 4;
-  if (call->needs_version_3) call->is_repeatable = lease->place->link.connection.version >= 3;
-  if ((!call->is_repeatable || call->needs_version_3) && !is_alive(caller->cluster, &lease->place->link)) {
+  if ((!call->is_repeatable || call->is_recognised) && !is_alive(caller->cluster, &lease->place->link)) {
     sr_call_fail(call, SR_UNSENT, sr_io_cause(SR_IO_TIMEOUT));
     sr_pool_return(caller, lease, call, false);
     return;
@@ -124,7 +122,7 @@ static bool may_try_again(struct sr_cluster *cluster, const struct sr_call *call
 static bool must_ask_home(const struct sr_call *call, const struct sr_lease *lease) {
   if (lease->is_home) return false;
   return lease->is_movable ? call->rv != CKR_OK && !sr_is_about_data(call->rv)
-                           : call->is_repeatable && !call->needs_version_3;
+                           : call->is_repeatable && !call->is_recognised;
 }
 
 static CK_RV report(struct sr_cluster *cluster, const struct sr_call *call) {
@@ -144,8 +142,8 @@ CK_RV sr_dispatch(struct sr_caller *caller, struct sr_call *call, enum sr_lane l
   struct sr_lease lease;
   uint64_t where = lane == SR_LANE_ANY ? SR_ANY_HSM : SR_HOME, failed_at = 0, refuser = 0;
   call->patience = patience[lane];
-  call->is_repeatable = retry == SR_RETRY_ALWAYS;
-  call->needs_version_3 = retry == SR_RETRY_FROM_3;
+  call->is_repeatable = retry != SR_RETRY_UNSENT;
+  call->is_recognised = retry == SR_RETRY_RECOGNISED;
   for (unsigned failures = 0, behind = 0, at_home = 0;;) {
     attempt(caller, call, where, lane >= SR_LANE_STATE, &lease);
     if (call->outcome == SR_ANSWERED && call->rv != SR_STATUS_BEHIND) {

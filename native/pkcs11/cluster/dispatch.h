@@ -13,9 +13,9 @@ enum sr_lane {
 };
 
 enum sr_retry {
-  SR_RETRY_ALWAYS,  // repeating it is harmless, or the HSM recognises its number
-  SR_RETRY_FROM_3,  // the same if the HSM speaks version 3 of the protocol; otherwise like the next one
-  SR_RETRY_UNSENT,  // must not be repeated after any part of it was sent
+  SR_RETRY_ALWAYS,      // repeating it is harmless, or the HSM recognises its number
+  SR_RETRY_RECOGNISED,  // may be repeated only until an HSM has answered it
+  SR_RETRY_UNSENT,      // must not be repeated after any part of it was sent
 };
 
 // Sends call->frame and waits for the reply. Returns the HSM's return value and logs the cause. If there is no reply,

@@ -48,15 +48,15 @@
   X(seed_random, FAST)
 
 #define SR_DEFINE_EXCHANGE(name, lane) SR_DEFINE_EXCHANGE_AS(name, name, lane)
-#define SR_DEFINE_EXCHANGE_AS(function, name, lane)                                                                    \
-  static inline CK_RV sr_exchange_##function(struct sr_caller *caller, struct sr_call *call,                           \
-                                             const sr_##name##_request *request, sr_##name##_reply *reply) {           \
-    sr_cluster_new_call(caller->cluster, call);                                                                        \
-    sr_write_##name(&call->frame, call->id, call->epoch, call->sequence, request);                                     \
-    CK_RV rv = sr_dispatch(caller, call, SR_LANE_##lane, SR_RETRY_OF_##name);                                          \
-    if (rv != CKR_OK) return rv;                                                                                       \
-    if (sr_read_##name(&call->reader, &call->arena, reply) && call->reader.offset == call->reader.size) return CKR_OK; \
-    return sr_malformed_reply();                                                                                       \
+#define SR_DEFINE_EXCHANGE_AS(function, name, lane)                                                          \
+  static inline CK_RV sr_exchange_##function(struct sr_caller *caller, struct sr_call *call,                 \
+                                             const sr_##name##_request *request, sr_##name##_reply *reply) { \
+    sr_cluster_new_call(caller->cluster, call);                                                              \
+    sr_write_##name(&call->frame, call->id, call->epoch, call->sequence, request);                           \
+    CK_RV rv = sr_dispatch(caller, call, SR_LANE_##lane, SR_RETRY_OF_##name);                                \
+    if (rv != CKR_OK) return rv;                                                                             \
+    if (sr_read_##name(&call->reader, &call->arena, reply)) return CKR_OK;                                   \
+    return sr_malformed_reply();                                                                             \
   }
 SR_EXCHANGES(SR_DEFINE_EXCHANGE)
 SR_DEFINE_EXCHANGE_AS(generate_key_from_password, generate_key, SLOW)  // PBKDF2

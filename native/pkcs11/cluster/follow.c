@@ -43,7 +43,6 @@ static bool read_answer(struct sr_call *call, const struct sr_hsm_address *asked
   return read_key(&reply.key, &out->key) && out->key.is_set && read_key(&reply.next_key, &out->next_key);
 }
 
-// HSMs before 0.10.0 refuse the question.
 static bool has_news(struct sr_cluster *cluster, const struct sr_attempt *attempt) {
   struct sr_call call;
   struct sr_cluster_facts facts;

@@ -149,7 +149,6 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
     hsm->peer = place->link.connection.peer;
     cluster->connection_count++;
     if (!is_further) cluster->trust.learn_at = 0;  // the last question may have gone to a dead link
-    if (hsm->links == 0) cluster->lacks_prefetch = false;  // the HSM may have been upgraded
     if (hsm->links == 0 || attempt.round_trip < hsm->round_trip) hsm->round_trip = attempt.round_trip;
     hsm->links += is_current(place, hsm);
     hsm->lost_until = 0;
@@ -249,7 +248,6 @@ static void move_home(struct sr_cluster *cluster, const struct sr_hsm *to, bool 
   if (hsms->home != 0) cluster->home_count++;
   hsms->home = to->number;
   cluster->sessions_with_state = 0;
-  cluster->lacks_prefetch = false;
 }
 
 static void lend(struct sr_caller *caller, struct sr_pooled_link *place, const struct search *s,

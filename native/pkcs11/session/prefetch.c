@@ -148,7 +148,6 @@ static CK_RV fetch(struct sr_prefetch *p, struct sr_caller *caller, uint64_t obj
   CK_RV rv = sr_exchange_prefetch_attributes(caller, &f->call, &request, &f->reply);
   if (rv == CKR_OK) f->until += f->reply.valid_for < MAX_AGE ? f->reply.valid_for : MAX_AGE;
   else drop_fetched(p);
-  if (rv == CKR_FUNCTION_NOT_SUPPORTED) caller->cluster->lacks_prefetch = true;
   return rv == CKR_DEVICE_ERROR ? rv : CKR_OK;
 }
 
@@ -186,8 +185,7 @@ static void protect_old_opensc(struct sr_prefetch *p, const CK_ATTRIBUTE *templa
 // The HSM leaves out what it would refuse or must log. The direct request then gets the right answer.
 CK_RV sr_prefetch_read(struct sr_prefetch *p, struct sr_caller *caller, uint64_t object, CK_ATTRIBUTE *template,
                        CK_ULONG count) {
-  if (sr_is_session_object(object) || caller->cluster->lacks_prefetch)
-    return read_directly(caller, object, template, count);
+  if (sr_is_session_object(object)) return read_directly(caller, object, template, count);
   bool has_new_type = learn_types(p, template, count);
   if (has_new_type || !is_valid(p->fetched, caller->cluster) || find_object(p->fetched, object) == NULL) {
     CK_RV rv = fetch(p, caller, object, has_new_type);

@@ -36,8 +36,7 @@ enum sr_io sr_reply_next(struct sr_connection *c, struct sr_reply *reply) {
         !sr_get_uint(&r, &reply->epoch) || !sr_get_uint(&r, &reply->sequence))
       return SR_IO_MALFORMED;
     reply->rest = (sr_bytes){r.data + r.offset, r.size - r.offset, true};
-    if (reply->rv != CKR_OK && (count != 5 || !sr_get_text(&r, &reply->rest, 1024) || r.offset != r.size))
-      return SR_IO_MALFORMED;
+    if (reply->rv != CKR_OK && (count < 5 || !sr_get_text(&r, &reply->rest, 1024))) return SR_IO_MALFORMED;
   } while (reply->id == SR_NO_ID);
   return SR_IO_OK;
 }

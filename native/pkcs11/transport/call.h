@@ -30,9 +30,8 @@ struct sr_call {
   struct sr_piece notices;  // frames with SR_NO_ID, which are sent before the request
   uint64_t patience;        // milliseconds that the HSM may be silent
   bool is_repeatable;       // repeating it is harmless, or the HSM recognises its number
-  bool needs_version_3;     // only HSMs with that version of the protocol recognise its number
+  bool is_recognised;       // only its number keeps a repetition from taking effect again
   bool was_lost;            // an earlier attempt may have taken effect
-  bool has_met_old_hsm;     // an attempt went to an HSM without version 4 of the protocol
   bool is_movable;          // any HSM can answer it
   bool is_optional;         // when its patience ends, it leaves the link without breaking it
   unsigned attempts;        // how often it was sent
@@ -59,7 +58,8 @@ struct sr_call {
   uint8_t body_inline[512];
 };
 
-// A reply is [id, rv, epoch, sequence, field…]. If rv is not CKR_OK, it has a text instead of the fields.
+// A reply is [id, rv, epoch, sequence, field…]. If rv is not CKR_OK, its first field is a text.
+// Fields after the known ones are ignored.
 struct sr_reply {
   uint64_t id, rv, epoch, sequence;
   sr_bytes rest;  // the fields or the text

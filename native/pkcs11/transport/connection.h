@@ -31,7 +31,6 @@ struct sr_connection {
   _Atomic int spare;                // a Unix socket while the connection moves; otherwise -1
   struct sr_address peer;           // if it is set before the connection is opened, the name is not resolved
   struct sr_address last_peer;      // may be set before the connection is opened; see sr_connection_open
-  uint64_t version;                 // of the protocol, after Hello
   const _Atomic bool *interrupted;  // set by C_Finalize: stop waiting at the next tick
   pthread_mutex_t tls_lock;         // guards the state in `tls`; never held during a system call
   struct sr_tls *tls;               // NULL on a Unix socket

@@ -162,7 +162,7 @@ static void release_calls(struct sr_link *link, enum sr_advice advice) {
   }
 }
 
-// HSMs of earlier releases answer a ping only after all earlier requests, so a busy link can look dead. The allowed
+// A ping can wait behind earlier requests, so a busy link can look dead. The allowed
 // silence therefore doubles with each attempt.
 static enum sr_io follow_advice(struct sr_link *link) {
   uint64_t silence = link->silence / SR_MILLISECOND, begun = sr_now_ns();

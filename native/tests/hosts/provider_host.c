@@ -340,8 +340,11 @@ static void The_configuration_and_the_PIN_are_read_when_the_provider_is_loaded(v
     const char *variable, *file;
     bool signs;
   } cases[] = {
-      {"user:password", "", true},  {"", "user:password\n", true}, {"user:password", "user:wrong", true},
-      {"", "user:wrong", false}, {"", "", false},
+      {"user:password", "", true},
+      {"", "user:password\n", true},
+      {"user:password", "user:wrong", true},
+      {"", "user:wrong", false},
+      {"", "", false},
   };
   char configuration[] = "/tmp/sr-cnf-XXXXXX", pin_file[] = "/tmp/sr-pin-XXXXXX", text[512];
   close(mkstemp(configuration));
@@ -409,8 +412,8 @@ static void A_deterministic_nonce_is_refused_only_for_signing(void) {
   EVP_PKEY_free(key);
 }
 
-// The mock lacks the mechanism, and reports wrong padding for a ciphertext that begins with 1.
-static void Implicit_rejection_works_with_an_HSM_of_an_earlier_release(void) {
+// With CKM_RSA_PKCS, the mock reports wrong padding for a ciphertext that begins with 1.
+static void Only_implicit_rejection_hides_wrong_padding(void) {
   EVP_PKEY *key = key_of(RSA_KEY_OF_HSM);
   EVP_PKEY_CTX *context = EVP_PKEY_CTX_new(key, NULL);
   for (unsigned hides = 0; hides < 2; hides++)
@@ -422,7 +425,6 @@ static void Implicit_rejection_works_with_an_HSM_of_an_earlier_release(void) {
       CHECK_EQUAL(EVP_PKEY_decrypt(context, out, &size, in, sizeof in) == 1, hides || !is_wrong);
       CHECK_EQUAL(has_error("the HSM refused"), !hides && is_wrong);
     }
-  CHECK(is_logged("Upgrade all HSMs"));
   EVP_PKEY_CTX_free(context);
   EVP_PKEY_free(key);
 }
@@ -490,7 +492,7 @@ int main(int argc, char **argv) {
   RUN(Signing_is_repeated_when_another_thread_has_logged_in_again);
   RUN(The_encoding_of_the_public_half_can_change_but_not_its_value);
   RUN(A_deterministic_nonce_is_refused_only_for_signing);
-  RUN(Implicit_rejection_works_with_an_HSM_of_an_earlier_release);
+  RUN(Only_implicit_rejection_hides_wrong_padding);
   RUN(Threads_and_a_forked_child_share_a_key);
   RUN(The_provider_can_be_unloaded_and_loaded_again);
   OSSL_PROVIDER_unload(provider);

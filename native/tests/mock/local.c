@@ -10,7 +10,7 @@ _Thread_local bool mock_has_moved;
 
 void mock_connect_local_socket(sr_writer *w, struct request *q) {
   int how = mock_control->local;
-  if (how == MOCK_LOCAL_UNKNOWN || !mock_skip(&q->fields) || !sr_get_bytes(&q->fields, &q->data, 16)) {
+  if (how == MOCK_LOCAL_UNKNOWN || !sr_skip(&q->fields, 1) || !sr_get_bytes(&q->fields, &q->data, 16)) {
     mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "this HSM does not serve the function");
     return;
   }

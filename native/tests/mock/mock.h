@@ -36,8 +36,6 @@ void mock_reply(sr_writer *w, struct request *q);
 // Begins a reply that has this number of fields after the four that all replies have.
 void mock_begin_reply(sr_writer *w, const struct request *q, size_t fields, uint64_t rv);
 void mock_refuse(sr_writer *w, const struct request *q, uint64_t rv, const char *cause);
-// Reads one value of any type and ignores it.
-bool mock_skip(sr_reader *r);
 
 // Counts requests with the same id as the previous one: they were repeated after a lost reply.
 void mock_count_repeated(const struct request *q);

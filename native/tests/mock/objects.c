@@ -78,10 +78,6 @@ void mock_get_attributes(sr_writer *w, struct request *q) {
 void mock_prefetch_attributes(sr_writer *w, struct request *q) {
   uint64_t handles[128], types[128];
   size_t objects = 0, count = 0;
-  if (mock_control->cache_milliseconds < 0) {
-    mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "this HSM does not serve the function");
-    return;
-  }
   sr_get_uint(&q->fields, &q->session);
   sr_get_array(&q->fields, &objects);
   for (size_t i = 0; i < objects; i++) sr_get_uint(&q->fields, &handles[i]);
@@ -112,7 +108,7 @@ void mock_find_objects(sr_writer *w, struct request *q) {
   uint64_t last = MOCK_FOUND;
   if (memmem(q->fields.data, q->fields.size, "missing", 7) != NULL) last = 0;
   if (memmem(q->fields.data, q->fields.size, "own", 3) != NULL) last = MOCK_OWNED;
-  mock_skip(&q->fields);
+  sr_skip(&q->fields, 1);
   sr_get_uint(&q->fields, &after);
   sr_get_uint(&q->fields, &limit);
   uint64_t left = after < last ? last - after : 0, count = left < limit ? left : limit;

@@ -160,12 +160,12 @@ static void read_mechanism(struct request *q) {
   size_t fields;
   sr_get_array(&q->fields, &fields);
   sr_get_uint(&q->fields, &q->mechanism);
-  mock_skip(&q->fields);
+  sr_skip(&q->fields, 1);
   if (!sr_get_null(&q->fields)) sr_get_bytes(&q->fields, &q->iv, 65536);
-  for (int i = 0; i < 2; i++) mock_skip(&q->fields);
+  for (int i = 0; i < 2; i++) sr_skip(&q->fields, 1);
   q->names_generator = !sr_get_null(&q->fields);
   if (q->names_generator) sr_get_uint(&q->fields, &q->generator);
-  for (int i = 0; i < 3; i++) mock_skip(&q->fields);
+  for (int i = 0; i < 3; i++) sr_skip(&q->fields, 1);
 }
 
 void mock_start_operation(sr_writer *w, struct request *q) {

@@ -5,23 +5,10 @@
 #include <string.h>
 
 #include "mock.h"
-
-bool mock_skip(sr_reader *r) {
-  uint64_t u;
-  size_t n;
-  bool b;
-  sr_bytes s;
-  if (sr_get_null(r) || sr_get_uint(r, &u) || sr_get_bool(r, &b) || sr_get_bytes(r, &s, MOCK_DATA_LIMIT) ||
-      sr_get_text(r, &s, 4096))
-    return true;
-  if (!sr_get_array(r, &n)) return false;
-  while (n-- > 0)
-    if (!mock_skip(r)) return false;
-  return true;
-}
+#include "strongroom_vendor.h"
 
 void mock_begin_reply(sr_writer *w, const struct request *q, size_t fields, uint64_t rv) {
-  sr_put_array(w, 4 + fields);
+  sr_put_array(w, 4 + fields + 1);  // mock_reply adds the last one
   sr_put_uint(w, q->id);
   sr_put_uint(w, rv);
   sr_put_uint(w, atomic_load(&mock_control->epoch));
@@ -31,8 +18,16 @@ void mock_begin_reply(sr_writer *w, const struct request *q, size_t fields, uint
 static void put_string(sr_writer *w, const char *text) { sr_put_text(w, (const uint8_t *)text, strlen(text)); }
 
 void mock_refuse(sr_writer *w, const struct request *q, uint64_t rv, const char *cause) {
-  mock_begin_reply(w, q, 1, rv);
+  mock_begin_reply(w, q, 2, rv);
   put_string(w, cause);
+  sr_put_uint(w, SR_REFUSAL_CODE_OTHER);
+}
+
+// Every reply ends with a field of a later version of the protocol, and so do some structs.
+static void put_added_field(sr_writer *w) {
+  sr_put_array(w, 2);
+  put_string(w, "added");
+  sr_put_null(w);
 }
 
 static void put_hsm_id(sr_writer *w, int port) {
@@ -44,11 +39,15 @@ static void put_hsm_id(sr_writer *w, int port) {
 static void hello(sr_writer *w, struct request *q) {
   static const uint8_t challenge[32] = {1};
   sr_bytes instance;
-  mock_skip(&q->fields);
+  if (mock_control->is_too_old) {
+    mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "client and HSM have no version of the protocol in common");
+    return;
+  }
+  sr_skip(&q->fields, 1);
   if (sr_get_bytes(&q->fields, &instance, 32) && instance.size == 32)
     memcpy(&mock_instance, instance.data, sizeof mock_instance);
   mock_begin_reply(w, q, 5, CKR_OK);
-  sr_put_uint(w, 1);  // the protocol's version
+  sr_put_uint(w, 5);  // the protocol's version
   sr_put_bytes(w, challenge, sizeof challenge);
   put_string(w, "cluster-mock");
   put_hsm_id(w, mock_port);
@@ -114,6 +113,7 @@ static void get_mechanisms(sr_writer *w, struct request *q) {
       {CKM_ECDSA_SHA256, 256, 256, CKF_SIGN | CKF_VERIFY | CKF_MESSAGE_SIGN | CKF_MESSAGE_VERIFY | CKF_MULTI_MESSAGE,
        SR_SHAPE_NONE, true},
       {CKM_RSA_PKCS, 2048, 2048, CKF_SIGN | CKF_DECRYPT, SR_SHAPE_NONE, false},
+      {CKM_SR_RSA_PKCS_IMPLICIT_REJECTION, 2048, 2048, CKF_DECRYPT, SR_SHAPE_NONE, false},
       {CKM_RSA_X_509, 2048, 2048, CKF_SIGN | CKF_DECRYPT, SR_SHAPE_NONE, false},
       {CKM_AES_KEY_GEN, 16, 32, CKF_GENERATE, SR_SHAPE_NONE, false},
       {CKM_AES_CBC_PAD, 16, 32, CKF_ENCRYPT | CKF_DECRYPT, SR_SHAPE_BYTES, true},
@@ -123,13 +123,14 @@ static void get_mechanisms(sr_writer *w, struct request *q) {
   mock_begin_reply(w, q, 1, CKR_OK);
   sr_put_array(w, count);
   for (size_t i = 0; i < count; i++) {
-    sr_put_array(w, 6);
+    sr_put_array(w, 7);
     sr_put_uint(w, mechanisms[i].number);
     sr_put_uint(w, mechanisms[i].min_key_size);
     sr_put_uint(w, mechanisms[i].max_key_size);
     sr_put_uint(w, mechanisms[i].flags);
     sr_put_uint(w, mechanisms[i].shape);
     sr_put_bool(w, mechanisms[i].multipart);
+    put_added_field(w);
   }
 }
 
@@ -141,11 +142,12 @@ static void put_places(sr_writer *w) {
     char zone[32];
     int port = atomic_load(&mock_control->places[i].port);
     snprintf(zone, sizeof zone, "zone-%d", atomic_load(&mock_control->places[i].zone));
-    sr_put_array(w, 4);
+    sr_put_array(w, 5);
     put_hsm_id(w, port);
     put_string(w, "127.0.0.1");
     sr_put_uint(w, (uint64_t)port);
     put_string(w, zone);
+    put_added_field(w);
   }
 }
 
@@ -241,7 +243,9 @@ void mock_reply(sr_writer *w, struct request *q) {
   uint64_t refuse_with = atomic_load(&mock_control->refuse_with);
   if (!connects && atomic_load(&mock_control->behind_at) == mock_address)
     mock_refuse(w, q, SR_STATUS_BEHIND, "the test wants this HSM behind");
-  else if (!connects && refuse_with != 0 && q->function != SR_FUNCTION_CLOSE_ALL_SESSIONS) mock_refuse(w, q, refuse_with, "the test wants it refused");
+  else if (!connects && refuse_with != 0 && q->function != SR_FUNCTION_CLOSE_ALL_SESSIONS)
+    mock_refuse(w, q, refuse_with, "the test wants it refused");
   else if (functions[q->function & 255] != NULL) functions[q->function & 255](w, q);
   else mock_begin_reply(w, q, 0, CKR_OK);
+  put_added_field(w);
 }

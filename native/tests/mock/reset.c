@@ -15,6 +15,7 @@ void mock_reset(struct mock_hsm *hsm) {
   atomic_store(&c->makes_session_keys, 0);
   atomic_store(&c->withheld_function, 0);
   atomic_store(&c->refuse, 0);
+  atomic_store(&c->is_too_old, 0);
   atomic_store(&c->drop_all, 0);
   atomic_store(&c->forget_ticket, 0);
   atomic_store(&c->moved_from, 0);

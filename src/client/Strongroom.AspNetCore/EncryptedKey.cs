@@ -6,7 +6,7 @@ using Strongroom.Client.Keys;
 namespace Strongroom.AspNetCore;
 
 /// <summary>The secret of one of ASP.NET's keys, as it is stored: <c>&lt;encryptedKey label="…" handle="0x…"&gt;BASE64&lt;/encryptedKey&gt;</c>.</summary>
-/// <param name="Label">The label of the AES key. Releases up to 0.9.0 read only this attribute.</param>
+/// <param name="Label">The label of the AES key.</param>
 /// <param name="Handle">The handle of the AES key, which backups and replication keep. Null if a release up to 0.9.0 wrote the element.</param>
 /// <param name="Ciphertext">The result of <see cref="HsmAesGcm.Encrypt"/>, in Base64.</param>
 internal sealed record EncryptedKey(string Label, ulong? Handle, string Ciphertext)

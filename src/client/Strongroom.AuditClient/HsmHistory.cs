@@ -1,7 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Reading;
 using Strongroom.Client;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.AuditClient;
@@ -41,25 +40,18 @@ public sealed record HsmHistory(string Hsm)
         return history;
     }
 
-    /// <summary>Returns the former HSMs of a cluster. HSMs before 0.10.0 name none.</summary>
+    /// <summary>Returns the former HSMs of a cluster.</summary>
     /// <exception cref="HsmRefusedException">The user may not read audit logs. That also applies to their copies.</exception>
     public static async Task<List<HsmHistory>> ListFormerAsync(HsmClient admin, CancellationToken cancel)
     {
         List<HsmHistory> former = [];
-        try
+        ListFormerHsmsReply page;
+        do
         {
-            ListFormerHsmsReply page;
-            do
-            {
-                var after = former.LastOrDefault()?.Hsm ?? ""; // Empty for the first page.
-                page = await admin.CallAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(new(after), cancel);
-                former.AddRange(page.Hsms.Select(listed => new HsmHistory(listed.Hsm) { Left = AuditTime.FromMicroseconds((long)listed.Left) }));
-            } while (page.Hsms.Length > 0);
-        }
-        catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
-        {
-            await admin.ListAuditAsync(cancel); // Throws if the user may not read audit logs.
-        }
+            var after = former.LastOrDefault()?.Hsm ?? ""; // Empty for the first page.
+            page = await admin.CallAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(new(after), cancel);
+            former.AddRange(page.Hsms.Select(listed => new HsmHistory(listed.Hsm) { Left = AuditTime.FromMicroseconds((long)listed.Left) }));
+        } while (page.Hsms.Length > 0);
 
         return former;
     }

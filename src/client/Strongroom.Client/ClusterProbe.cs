@@ -33,8 +33,7 @@ public sealed record ClusterProbe(string ClusterId, string KeySha256)
         await using (connection.ConfigureAwait(false))
         {
             using var instance = new InstanceKeyPair();
-            var request = new HelloRequest(ProtocolLimits.Versions.ToArray(), instance.PublicKey, "probe");
-            var hello = await connection.CallAsync<HelloRequest, HelloReply>(id: 1, request, Within, cancel).ConfigureAwait(false);
+            var hello = await connection.GreetAsync(id: 1, instance.PublicKey, "probe", Within, cancel).ConfigureAwait(false);
             return new ClusterProbe(hello.Cluster, ClusterTrust.KeySha256((X509Certificate2)stream.RemoteCertificate!));
         }
     }

@@ -329,6 +329,9 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
             throw new HsmUnreachableException($"no HSM answers at {socketPath}: {cause}", mayHaveTakenEffect: false, e);
         }
 
-        return _connection = new Connection(new NetworkStream(socket, ownsSocket: true), socketPath, new SeenPosition());
+        // This channel has no Hello and no position. Each request names the client's version in place of the epoch.
+        var version = new SeenPosition();
+        version.Advance(epoch: ProtocolLimits.Versions[^1], sequence: 0);
+        return _connection = new Connection(new NetworkStream(socket, ownsSocket: true), socketPath, version);
     }
 }

@@ -4,10 +4,7 @@ using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
 
-/// <summary>
-/// The only class that interprets the refusals of HSMs. The protocol can't carry a code instead: released clients reject a refusal with an additional
-/// field, and released HSMs send only the text.
-/// </summary>
+/// <summary>The only class that reads the texts of refusals. It extracts their details, and the reason if an HSM of 0.11.0 has sent no code.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class HsmCauses
 {
@@ -51,8 +48,13 @@ public static partial class HsmCauses
         return (headline, cause[headline.Length..].TrimStart());
     }
 
-    internal static RefusalReason ReasonOf(string cause)
+    internal static RefusalReason ReasonOf(RefusalCode? code, string cause)
     {
+        if (code is { } sent)
+        {
+            return Enum.IsDefined(sent) ? (RefusalReason)sent : RefusalReason.Other;
+        }
+
         // This is tested first, because the statement to sign can contain any text.
         if (MissingSignature().IsMatch(cause))
         {

@@ -1,7 +1,6 @@
 using System.Text;
 using Strongroom.Client.Connections;
 using Strongroom.Files;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
 
@@ -28,16 +27,8 @@ public sealed partial class HsmClient
     {
         var pin = BuildPin(user, password);
         using var clearedOnExit = new ClearedBytes(pin);
-        try
-        {
-            var type = BelongsToKeyStore ? UserType.UnattendedUser : UserType.User;
-            await SendAsync<LoginRequest, LoginReply>(new((ulong)type, pin), CancellationToken.None, requestId).InContext();
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid)
-        {
-            // HSMs before 0.8.0 don't know UnattendedUser. That type counts a wrong password once for all replicas.
-            await SendAsync<LoginRequest, LoginReply>(new((ulong)UserType.User, pin), CancellationToken.None, requestId).InContext();
-        }
+        var type = BelongsToKeyStore ? UserType.UnattendedUser : UserType.User;
+        await SendAsync<LoginRequest, LoginReply>(new((ulong)type, pin), CancellationToken.None, requestId).InContext();
     }
 
     /// <summary>Returns a challenge for the login of a user with a second factor. The user's key must sign these 32 bytes as a digest.</summary>

@@ -85,7 +85,7 @@ public sealed partial class HsmClient : IAsyncDisposable
             {
                 return await _pool.CallAsync<TRequest, TReply>(id, request, giveUp, cancel).InContext();
             }
-            catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && MayRepeat(e))
+            catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && LostReplies.MayRepeat(TRequest.Function))
             {
                 // The reply was lost, perhaps after a long wait. So restart the time limit once, unless all HSMs
                 // have stopped answering.
@@ -132,8 +132,6 @@ public sealed partial class HsmClient : IAsyncDisposable
         }
 
         bool MayTryAgain(HsmUnreachableException failure) =>
-            _options.TriesAgain && !failure.IsCertificateRefused && (!failure.MayHaveTakenEffect || MayRepeat(failure));
-
-        static bool MayRepeat(HsmUnreachableException lost) => lost.IsRepetitionRecognised || ProtocolRepeats.MayRepeat(TRequest.Function);
+            _options.TriesAgain && !failure.IsCertificateRefused && (!failure.MayHaveTakenEffect || LostReplies.MayRepeat(TRequest.Function));
     }
 }

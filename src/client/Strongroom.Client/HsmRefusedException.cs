@@ -6,6 +6,8 @@ namespace Strongroom.Client;
 /// <param name="cause">The HSM's explanation.</param>
 public sealed class HsmRefusedException(string function, ulong rv, string cause) : Exception($"{function}: {cause} (CKR 0x{rv:X8})")
 {
+    private readonly RefusalReason? _reason;
+
     /// <summary>The return value of PKCS#11 (CKR_…).</summary>
     public ulong Rv { get; } = rv;
 
@@ -13,5 +15,9 @@ public sealed class HsmRefusedException(string function, ulong rv, string cause)
     public string Cause { get; } = cause;
 
     /// <summary>Distinguishes refusals that have the same <see cref="Rv"/>.</summary>
-    public RefusalReason Reason => HsmCauses.ReasonOf(Cause);
+    public RefusalReason Reason
+    {
+        get => _reason ?? HsmCauses.ReasonOf(code: null, Cause);
+        init => _reason = value;
+    }
 }

@@ -16,7 +16,4 @@ public sealed class HsmUnreachableException(string message, bool mayHaveTakenEff
     public bool IsCertificateRefused { get; init; }
 
     internal bool IsCertificateExpired { get; init; }
-
-    /// <summary>Whether the HSM is new enough to recognise a repetition of the request.</summary>
-    internal bool IsRepetitionRecognised { get; set; }
 }

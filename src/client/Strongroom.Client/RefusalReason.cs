@@ -1,6 +1,6 @@
 namespace Strongroom.Client;
 
-/// <summary>Why an HSM has refused a request, if the return value of PKCS#11 is not precise enough.</summary>
+/// <summary>Why an HSM has refused a request, if the return value of PKCS#11 is not precise enough. The numbers are those of <see cref="RefusalCode"/>.</summary>
 public enum RefusalReason
 {
     /// <summary>None of the other reasons. See <see cref="HsmRefusedException.Rv"/>.</summary>
@@ -17,4 +17,7 @@ public enum RefusalReason
 
     /// <summary>An admin must also sign a statement with a second factor.</summary>
     SecondFactorMissing,
+
+    /// <summary>The user's former password is still valid, and replacing the present one would end it.</summary>
+    FormerPasswordValid,
 }

@@ -180,7 +180,7 @@ public sealed class StandingLogin : IAsyncDisposable
     }
 
     /// <summary>Uses the secret key with a label. Returns null if there is no such key.</summary>
-    /// <param name="request">The id of the causing request for the audit log, or null. Older HSMs ignore it.</param>
+    /// <param name="request">The id of the causing request for the audit log, or null.</param>
     /// <param name="use">The operation, such as encrypting.</param>
     /// <param name="mechanism">The mechanism with its parameter.</param>
     /// <param name="label">The key's label.</param>
@@ -216,10 +216,6 @@ public sealed class StandingLogin : IAsyncDisposable
                         : session.PerformAsync(use, mechanism, handle, data, cancel);
 
                 return await AskAsync<PerformReply>(PerformIn, cancel).InContext();
-            }
-            catch (HsmRefusedException refusal) when (request is not null && refusal.Rv == Ckr.FunctionNotSupported)
-            {
-                request = null; // Older HSMs can't log the request's id, so repeat the call without it.
             }
             catch (HsmRefusedException refusal) when (!hasLookedUpAgain && refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
             {

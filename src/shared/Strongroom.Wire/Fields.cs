@@ -11,12 +11,41 @@ internal static class Fields
 {
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
+    // SkipValue alone would also accept maps, floats, tags and any depth.
+    private static readonly CborReaderState[] SimpleItems =
+    [
+        CborReaderState.UnsignedInteger,
+        CborReaderState.ByteString,
+        CborReaderState.TextString,
+        CborReaderState.Boolean,
+        CborReaderState.Null,
+    ];
+
     public static void Start(CborReader reader, int count, string place)
     {
-        if (reader.ReadStartArray() != count)
+        if (reader.ReadStartArray().GetValueOrDefault(-1) < count)
         {
-            throw new WireFormatException($"{place}: wrong number of fields");
+            throw new WireFormatException($"{place}: too few fields");
         }
+    }
+
+    /// <summary>Whether the next item is a field that this version of the protocol has added.</summary>
+    public static bool HasAdded(CborReader reader, ulong since) => reader.PeekState() != CborReaderState.EndArray && FieldReader.Accepts(reader, since);
+
+    /// <summary>Ends an array of fields. Unknown fields are skipped in a reply, and refused in a request.</summary>
+    public static void End(CborReader reader, string place, int depth = 0)
+    {
+        while (reader.PeekState() != CborReaderState.EndArray)
+        {
+            if (!FieldReader.IsInReply(reader))
+            {
+                throw new WireFormatException($"{place}: unknown field");
+            }
+
+            Skip(reader, place, depth);
+        }
+
+        reader.ReadEndArray();
     }
 
     public static ulong UInt(CborReader reader) => reader.ReadUInt64();
@@ -134,6 +163,24 @@ internal static class Fields
         }
 
         writer.WriteEndArray();
+    }
+
+    private static void Skip(CborReader reader, string place, int depth)
+    {
+        var next = reader.PeekState();
+        if (SimpleItems.Contains(next))
+        {
+            reader.SkipValue();
+        }
+        else if (next == CborReaderState.StartArray && depth < ProtocolLimits.Depth)
+        {
+            reader.ReadStartArray();
+            End(reader, place, depth + 1);
+        }
+        else
+        {
+            throw new WireFormatException($"{place}: an added field is nested too deeply, or has a type that the protocol does not use");
+        }
     }
 
     // Consumes the next item only if it is null.

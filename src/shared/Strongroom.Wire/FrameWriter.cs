@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Formats.Cbor;
 
 namespace Strongroom.Wire;
 
@@ -11,17 +10,25 @@ namespace Strongroom.Wire;
 public sealed class FrameWriter
 {
     private const int HeadCount = 4;
+    private const ulong FirstVersionWithCodes = 5;
 
     // The encoder does not clear its old buffer when it grows. So it starts with room for keys, passwords and the KMS's plaintexts.
     private const int FirstCapacity = 32 * 1024;
-    private readonly CborWriter _cbor = new(CborConformanceMode.Canonical, initialCapacity: FirstCapacity);
+    private readonly FieldWriter _cbor = new(FirstCapacity);
+
+    /// <summary>The connection's version of the protocol. Fields that later versions have added are left out. Default: the oldest.</summary>
+    public ulong Version
+    {
+        get => _cbor.Version;
+        set => _cbor.Version = value;
+    }
 
     /// <exception cref="WireFormatException">the frame would be longer than the protocol allows</exception>
     public void Request<TRequest, TReply>(IBufferWriter<byte> output, ulong id, ulong epoch, ulong sequence, in TRequest request)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        WriteHead(TRequest.Count, id, (ulong)TRequest.Function, epoch, sequence);
+        WriteHead(TRequest.Count + TRequest.CountAdded(Version), id, (ulong)TRequest.Function, epoch, sequence);
         request.Write(_cbor);
         Finish(output);
     }
@@ -36,7 +43,7 @@ public sealed class FrameWriter
             return;
         }
 
-        WriteHead(TReply.Count, id, functionOrRv: 0, epoch, sequence);
+        WriteHead(TReply.Count + TReply.CountAdded(Version), id, functionOrRv: 0, epoch, sequence);
         reply.Write(_cbor);
         Finish(output);
     }
@@ -45,11 +52,21 @@ public sealed class FrameWriter
     /// <param name="rv">a CKR_ value, not 0</param>
     /// <param name="sequence">the sequence of the last change that this HSM has applied</param>
     /// <param name="cause">the reason; the same text for each kind of refusal</param>
-    public void Refusal(IBufferWriter<byte> output, ulong id, ulong rv, ulong epoch, ulong sequence, string cause)
+    public void Refusal(IBufferWriter<byte> output, ulong id, ulong rv, ulong epoch, ulong sequence, string cause) =>
+        Refusal(output, id, rv, epoch, sequence, cause, RefusalCode.Other);
+
+    /// <summary>Like the other overload, with a code for the versions of the protocol that have one.</summary>
+    public void Refusal(IBufferWriter<byte> output, ulong id, ulong rv, ulong epoch, ulong sequence, string cause, RefusalCode code)
     {
         ArgumentOutOfRangeException.ThrowIfZero(rv);
-        WriteHead(fieldCount: 1, id, rv, epoch, sequence);
+        var hasCode = Version >= FirstVersionWithCodes;
+        WriteHead(fieldCount: hasCode ? 2 : 1, id, rv, epoch, sequence);
         _cbor.WriteTextString(cause);
+        if (hasCode)
+        {
+            _cbor.WriteUInt64((ulong)code);
+        }
+
         Finish(output);
     }
 

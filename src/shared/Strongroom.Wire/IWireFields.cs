@@ -10,8 +10,11 @@ namespace Strongroom.Wire;
 public interface IWireFields<TSelf>
     where TSelf : IWireFields<TSelf>
 {
-    /// <summary>Number of CBOR items in the frame's array that the fields need.</summary>
+    /// <summary>Number of CBOR items in the frame's array that the fields need in every version of the protocol.</summary>
     static abstract int Count { get; }
+
+    /// <summary>Number of further fields in a version of the protocol.</summary>
+    static virtual int CountAdded(ulong version) => 0;
 
     /// <summary>Reads the fields; byte strings are slices of the frame.</summary>
     /// <exception cref="WireFormatException">a field is missing, too long or has the wrong type</exception>

@@ -12,7 +12,7 @@ public static class ProtocolLimits
     public const int Depth = 8;
     public const int Batch = 128;
     public const string Alpn = "strongroom/1";
-    public static ReadOnlySpan<ulong> Versions => [1, 2, 3, 4];
+    public static ReadOnlySpan<ulong> Versions => [4, 5];
 }
 
 /// <summary>What an operation does with a key.</summary>
@@ -56,7 +56,7 @@ public enum Shape : ulong
     EncryptData = 18,
 }
 
-/// <summary>Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11. UnattendedUser is only for Login: a crypto user, whose wrong password counts once, however many programs send it. HSMs before 0.8.0 refuse it.</summary>
+/// <summary>Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11. UnattendedUser is only for Login: a crypto user, whose wrong password counts once, however many programs send it.</summary>
 public enum UserType : ulong
 {
     So = 0,
@@ -118,12 +118,23 @@ public enum ApprovedOperation : ulong
     EndLogins = 14,
 }
 
-/// <summary>Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS.</summary>
+/// <summary>Values that a reply can have instead of a PKCS#11 return value. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS.</summary>
 public enum Status : ulong
 {
     Behind = 65536,
     LastHsm = 65537,
     LastHolder = 65538,
+}
+
+/// <summary>Why a request was refused, if its rv is not precise enough. A client treats an unknown code as Other. ApprovalNeeded: the login has no approvals for the operation. ApprovalPending: a request waits for admins. TooFewAdmins: too few admins have given their passwords, and no request was opened. SecondFactorMissing: an admin must also sign a statement. FormerPasswordValid: ReplacePassword would end an overlap.</summary>
+public enum RefusalCode : ulong
+{
+    Other = 0,
+    ApprovalNeeded = 1,
+    ApprovalPending = 2,
+    TooFewAdmins = 3,
+    SecondFactorMissing = 4,
+    FormerPasswordValid = 5,
 }
 
 /// <summary>The state of an HSM. Sealed: it waits until its root of trust is unlocked. Blank: it has no cluster yet. Unaccepted: its store was restored, is older than the HSM remembers, or has damaged records, and an admin must accept it.</summary>
@@ -396,7 +407,7 @@ public readonly record struct WireKmsServer(string Name, ReadOnlyMemory<byte> Pu
         Fields.Start(reader, FieldCount, "WireKmsServer");
         var @name = Fields.Text(reader, 64, "WireKmsServer.Name");
         var @publicKey = Fields.Bytes(reader, 32, "WireKmsServer.PublicKey");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireKmsServer");
         return new WireKmsServer(@name, @publicKey);
     }
 
@@ -420,7 +431,7 @@ public readonly record struct WireKeyPartner(string Name, ReadOnlyMemory<byte> P
         Fields.Start(reader, FieldCount, "WireKeyPartner");
         var @name = Fields.Text(reader, 64, "WireKeyPartner.Name");
         var @publicKey = Fields.Bytes(reader, 32, "WireKeyPartner.PublicKey");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireKeyPartner");
         return new WireKeyPartner(@name, @publicKey);
     }
 
@@ -443,7 +454,7 @@ public readonly record struct WireSealedToken(ReadOnlyMemory<byte> Token)
     {
         Fields.Start(reader, FieldCount, "WireSealedToken");
         var @token = Fields.Bytes(reader, 16384, "WireSealedToken.Token");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireSealedToken");
         return new WireSealedToken(@token);
     }
 
@@ -469,7 +480,7 @@ public readonly record struct WireMadeToken(ReadOnlyMemory<byte> Token, ReadOnly
         var @token = Fields.Bytes(reader, 16384, "WireMadeToken.Token");
         var @materialId = Fields.Bytes(reader, 32, "WireMadeToken.MaterialId");
         var @publicKey = Fields.Bytes(reader, 8192, "WireMadeToken.PublicKey");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireMadeToken");
         return new WireMadeToken(@token, @materialId, @publicKey);
     }
 
@@ -495,7 +506,7 @@ public readonly record struct WireKeyToken(string Key, ReadOnlyMemory<byte> Toke
         Fields.Start(reader, FieldCount, "WireKeyToken");
         var @key = Fields.Text(reader, 36, "WireKeyToken.Key");
         var @token = Fields.Bytes(reader, 16384, "WireKeyToken.Token");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireKeyToken");
         return new WireKeyToken(@key, @token);
     }
 
@@ -520,7 +531,7 @@ public readonly record struct WireRenewedToken(ReadOnlyMemory<byte> Token, strin
         Fields.Start(reader, FieldCount, "WireRenewedToken");
         var @token = Fields.Bytes(reader, 16384, "WireRenewedToken.Token");
         var @cause = Fields.Text(reader, 256, "WireRenewedToken.Cause");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireRenewedToken");
         return new WireRenewedToken(@token, @cause);
     }
 
@@ -549,7 +560,7 @@ public readonly record struct WireTokenEpoch(ulong Epoch, ulong Begun, ulong End
         var @begun = Fields.UInt(reader);
         var @ends = Fields.UInt(reader);
         var @waitsFor = Fields.Text(reader, 1024, "WireTokenEpoch.WaitsFor");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireTokenEpoch");
         return new WireTokenEpoch(@epoch, @begun, @ends, @waitsFor);
     }
 
@@ -578,7 +589,7 @@ public readonly record struct WireKeyEnd(string Key, bool IsEnding, ulong Versio
         var @key = Fields.Text(reader, 36, "WireKeyEnd.Key");
         var @isEnding = reader.ReadBoolean();
         var @version = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireKeyEnd");
         return new WireKeyEnd(@key, @isEnding, @version);
     }
 
@@ -604,7 +615,7 @@ public readonly record struct WireSetting(string Name, string Value)
         Fields.Start(reader, FieldCount, "WireSetting");
         var @name = Fields.Text(reader, 32, "WireSetting.Name");
         var @value = Fields.Text(reader, 32, "WireSetting.Value");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireSetting");
         return new WireSetting(@name, @value);
     }
 
@@ -633,7 +644,7 @@ public readonly record struct WireAttribute(ulong Type, ReadOnlyMemory<byte>? Va
         var @type = Fields.UInt(reader);
         var @value = Fields.OptionalBytes(reader, 65536, "WireAttribute.Value");
         var @nested = Fields.OptionalList(reader, mayNest ? 64 : 0, static r => Read(r, mayNest: false), "WireAttribute.Nested");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireAttribute");
         return new WireAttribute(@type, @value, @nested);
     }
 
@@ -663,7 +674,7 @@ public readonly record struct WireAttributeResult(ulong Type, ulong Rv, ReadOnly
         var @rv = Fields.UInt(reader);
         var @value = Fields.OptionalBytes(reader, 65536, "WireAttributeResult.Value");
         var @nested = Fields.OptionalList(reader, 64, WireAttribute.Read, "WireAttributeResult.Nested");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireAttributeResult");
         return new WireAttributeResult(@type, @rv, @value, @nested);
     }
 
@@ -696,7 +707,7 @@ public readonly record struct WireDerivationPart(ulong Kind, ReadOnlyMemory<byte
         var @littleEndian = reader.ReadBoolean();
         var @widthInBits = Fields.UInt(reader);
         var @method = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireDerivationPart");
         return new WireDerivationPart(@kind, @value, @littleEndian, @widthInBits, @method);
     }
 
@@ -738,7 +749,7 @@ public readonly record struct WireMechanism(ulong Number, ulong Shape, ReadOnlyM
         var @mgf = Fields.OptionalUInt(reader);
         var @length = Fields.OptionalUInt(reader);
         var @parts = Fields.OptionalList(reader, 16, WireDerivationPart.Read, "WireMechanism.Parts");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireMechanism");
         return new WireMechanism(@number, @shape, @iv, @aad, @bits, @hash, @mgf, @length, @parts);
     }
 
@@ -778,7 +789,7 @@ public readonly record struct WireMechanismInfo(ulong Number, ulong MinKeySize, 
         var @flags = Fields.UInt(reader);
         var @shape = Fields.UInt(reader);
         var @multipart = reader.ReadBoolean();
-        reader.ReadEndArray();
+        Fields.End(reader, "WireMechanismInfo");
         return new WireMechanismInfo(@number, @minKeySize, @maxKeySize, @flags, @shape, @multipart);
     }
 
@@ -813,7 +824,7 @@ public readonly record struct WireUser(string Name, ulong Role, bool Locked, boo
         var @locked = reader.ReadBoolean();
         var @multiFactor = reader.ReadBoolean();
         var @approves = reader.ReadBoolean();
-        reader.ReadEndArray();
+        Fields.End(reader, "WireUser");
         return new WireUser(@name, @role, @locked, @multiFactor, @approves);
     }
 
@@ -839,7 +850,7 @@ public readonly record struct WireKeyUser(string Name)
     {
         Fields.Start(reader, FieldCount, "WireKeyUser");
         var @name = Fields.Text(reader, 31, "WireKeyUser.Name");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireKeyUser");
         return new WireKeyUser(@name);
     }
 
@@ -867,7 +878,7 @@ public readonly record struct WireUserKey(ulong Key, ReadOnlyMemory<byte> Label,
         var @label = Fields.Bytes(reader, 128, "WireUserKey.Label");
         var @owner = Fields.Text(reader, 31, "WireUserKey.Owner");
         var @otherUsers = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireUserKey");
         return new WireUserKey(@key, @label, @owner, @otherUsers);
     }
 
@@ -896,7 +907,7 @@ public readonly record struct WireQueryTerm(ulong Operator, ulong? Type = null, 
         var @operator = Fields.UInt(reader);
         var @type = Fields.OptionalUInt(reader);
         var @value = Fields.OptionalBytes(reader, 4096, "WireQueryTerm.Value");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireQueryTerm");
         return new WireQueryTerm(@operator, @type, @value);
     }
 
@@ -921,7 +932,7 @@ public readonly record struct WireFoundKey(ulong Handle, WireAttributeResult[] A
         Fields.Start(reader, FieldCount, "WireFoundKey");
         var @handle = Fields.UInt(reader);
         var @attributes = Fields.List(reader, 128, WireAttributeResult.Read, "WireFoundKey.Attributes");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireFoundKey");
         return new WireFoundKey(@handle, @attributes);
     }
 
@@ -946,7 +957,7 @@ public readonly record struct WireBackupProof(string Backup, ReadOnlyMemory<byte
         Fields.Start(reader, FieldCount, "WireBackupProof");
         var @backup = Fields.Text(reader, 64, "WireBackupProof.Backup");
         var @proof = Fields.Bytes(reader, 512, "WireBackupProof.Proof");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireBackupProof");
         return new WireBackupProof(@backup, @proof);
     }
 
@@ -971,7 +982,7 @@ public readonly record struct WireBackupFile(string Name, string Path)
         Fields.Start(reader, FieldCount, "WireBackupFile");
         var @name = Fields.Text(reader, 256, "WireBackupFile.Name");
         var @path = Fields.Text(reader, 4096, "WireBackupFile.Path");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireBackupFile");
         return new WireBackupFile(@name, @path);
     }
 
@@ -996,7 +1007,7 @@ public readonly record struct WireSharedRecord(string Name, ReadOnlyMemory<byte>
         Fields.Start(reader, FieldCount, "WireSharedRecord");
         var @name = Fields.Text(reader, 200, "WireSharedRecord.Name");
         var @content = Fields.Bytes(reader, 60000, "WireSharedRecord.Content");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireSharedRecord");
         return new WireSharedRecord(@name, @content);
     }
 
@@ -1023,7 +1034,7 @@ public readonly record struct WireAdminWord(string User, ReadOnlyMemory<byte> Pa
         var @user = Fields.Text(reader, 31, "WireAdminWord.User");
         var @password = Fields.Bytes(reader, 64, "WireAdminWord.Password");
         var @signature = Fields.Bytes(reader, 1024, "WireAdminWord.Signature");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireAdminWord");
         return new WireAdminWord(@user, @password, @signature);
     }
 
@@ -1051,7 +1062,7 @@ public readonly record struct WireApproval(string User, ulong Role, ReadOnlyMemo
         var @user = Fields.Text(reader, 31, "WireApproval.User");
         var @role = Fields.UInt(reader);
         var @signature = Fields.Bytes(reader, 1024, "WireApproval.Signature");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireApproval");
         return new WireApproval(@user, @role, @signature);
     }
 
@@ -1077,7 +1088,7 @@ public readonly record struct WireTrustAnchor(ulong Reference, string Certificat
         Fields.Start(reader, FieldCount, "WireTrustAnchor");
         var @reference = Fields.UInt(reader);
         var @certificates = Fields.Text(reader, 7000, "WireTrustAnchor.Certificates");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireTrustAnchor");
         return new WireTrustAnchor(@reference, @certificates);
     }
 
@@ -1102,7 +1113,7 @@ public readonly record struct WireRemovedHsm(string Hsm, ulong Removed)
         Fields.Start(reader, FieldCount, "WireRemovedHsm");
         var @hsm = Fields.Text(reader, 32, "WireRemovedHsm.Hsm");
         var @removed = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireRemovedHsm");
         return new WireRemovedHsm(@hsm, @removed);
     }
 
@@ -1130,7 +1141,7 @@ public readonly record struct WireHsmPlace(string Hsm, string Address, ulong Por
         var @address = Fields.Text(reader, 64, "WireHsmPlace.Address");
         var @port = Fields.UInt(reader);
         var @zone = Fields.Text(reader, 32, "WireHsmPlace.Zone");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireHsmPlace");
         return new WireHsmPlace(@hsm, @address, @port, @zone);
     }
 
@@ -1167,7 +1178,7 @@ public readonly record struct WireQuorumToken(string User, ulong Role, ulong Ser
         var @required = Fields.UInt(reader);
         var @approvals = Fields.UInt(reader);
         var @seconds = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireQuorumToken");
         return new WireQuorumToken(@user, @role, @service, @key, @required, @approvals, @seconds);
     }
 
@@ -1205,7 +1216,7 @@ public readonly record struct WireAuditSegment(ulong Number, ulong Bytes, bool C
         var @finished = reader.ReadBoolean();
         var @firstSequence = Fields.UInt(reader);
         var @opened = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireAuditSegment");
         return new WireAuditSegment(@number, @bytes, @compressed, @finished, @firstSequence, @opened);
     }
 
@@ -1234,7 +1245,7 @@ public readonly record struct WireFormerHsm(string Hsm, ulong Left)
         Fields.Start(reader, FieldCount, "WireFormerHsm");
         var @hsm = Fields.Text(reader, 32, "WireFormerHsm.Hsm");
         var @left = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireFormerHsm");
         return new WireFormerHsm(@hsm, @left);
     }
 
@@ -1263,7 +1274,7 @@ public readonly record struct WireCertificateLife(string Name, string Subject, u
         var @subject = Fields.Text(reader, 1024, "WireCertificateLife.Subject");
         var @notAfter = Fields.UInt(reader);
         var @warning = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireCertificateLife");
         return new WireCertificateLife(@name, @subject, @notAfter, @warning);
     }
 
@@ -1288,7 +1299,7 @@ public readonly record struct WireDisk(string Name)
     {
         Fields.Start(reader, FieldCount, "WireDisk");
         var @name = Fields.Text(reader, 64, "WireDisk.Name");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireDisk");
         return new WireDisk(@name);
     }
 
@@ -1312,7 +1323,7 @@ public readonly record struct WireStoreMember(string Name, bool Up)
         Fields.Start(reader, FieldCount, "WireStoreMember");
         var @name = Fields.Text(reader, 64, "WireStoreMember.Name");
         var @up = reader.ReadBoolean();
-        reader.ReadEndArray();
+        Fields.End(reader, "WireStoreMember");
         return new WireStoreMember(@name, @up);
     }
 
@@ -1347,7 +1358,7 @@ public readonly record struct WireTrailAnchor(string Log, string Machine, string
         var @sequence = Fields.UInt(reader);
         var @time = Fields.UInt(reader);
         var @chain = Fields.Bytes(reader, 32, "WireTrailAnchor.Chain");
-        reader.ReadEndArray();
+        Fields.End(reader, "WireTrailAnchor");
         return new WireTrailAnchor(@log, @machine, @hsm, @isMember, @sequence, @time, @chain);
     }
 
@@ -1391,7 +1402,7 @@ public readonly record struct WirePendingRequest(ulong Number, string Id, ulong 
         var @approvers = Fields.Text(reader, 1024, "WirePendingRequest.Approvers");
         var @missing = Fields.UInt(reader);
         var @used = reader.ReadBoolean();
-        reader.ReadEndArray();
+        Fields.End(reader, "WirePendingRequest");
         return new WirePendingRequest(@number, @id, @expires, @acts, @question, @answer, @approvers, @missing, @used);
     }
 
@@ -1423,7 +1434,7 @@ public readonly record struct WireCounter(string Name, ulong Value)
         Fields.Start(reader, FieldCount, "WireCounter");
         var @name = Fields.Text(reader, 128, "WireCounter.Name");
         var @value = Fields.UInt(reader);
-        reader.ReadEndArray();
+        Fields.End(reader, "WireCounter");
         return new WireCounter(@name, @value);
     }
 
@@ -1760,7 +1771,7 @@ public readonly record struct LoginReply(ReadOnlyMemory<byte> Ticket, ulong Life
     }
 }
 
-/// <summary>C_Login with CKU_CONTEXT_SPECIFIC. The logged-in user confirms one operation with a key that needs this (CKA_ALWAYS_AUTHENTICATE): the one that was started in this session. Programs of earlier releases send Login instead, which confirms the instance's next use of such a key.</summary>
+/// <summary>C_Login with CKU_CONTEXT_SPECIFIC. The logged-in user confirms one operation with a key that needs this (CKA_ALWAYS_AUTHENTICATE): the one that was started in this session.</summary>
 /// <param name="Session">session id</param>
 /// <param name="Use">Use; 0: the next operation without a C_…Init function (wrap, unwrap, derive)</param>
 /// <param name="Key">handle; 0 if use is 0</param>
@@ -4393,7 +4404,7 @@ public readonly record struct ReadAuditReply(ReadOnlyMemory<byte> Data, bool Fin
     }
 }
 
-/// <summary>Lists the former HSMs, whose audit logs no present HSM has. For admins. Since 0.10.0.</summary>
+/// <summary>Lists the former HSMs, whose audit logs no present HSM has. For admins.</summary>
 /// <param name="After">empty, or the last HSM of the previous page</param>
 public readonly record struct ListFormerHsmsRequest(string After) : IWireRequest<ListFormerHsmsRequest, ListFormerHsmsReply>
 {
@@ -4865,7 +4876,7 @@ public readonly record struct GetHealthReply(string Cluster, string Hsm, ulong S
     }
 }
 
-/// <summary>Returns which disks of this HSM are full. No login needed. Logins and uses of keys still work then, but changes are refused. (This can't be a field of GetHealth, because released clients refuse additional fields.)</summary>
+/// <summary>Returns which disks of this HSM are full. No login needed. Logins and uses of keys still work then, but changes are refused.</summary>
 public readonly record struct GetFullDisksRequest() : IWireRequest<GetFullDisksRequest, GetFullDisksReply>
 {
     public const int FieldCount = 0;
@@ -5026,7 +5037,7 @@ public readonly record struct RequestNextKeyReply(string Csr, string KeySha256) 
     }
 }
 
-/// <summary>Returns what a client must remember to reach the cluster after planned changes. A client accepts the reply only from a server that has proved the present key in the TLS handshake. No login needed. Since 0.10.0.</summary>
+/// <summary>Returns what a client must remember to reach the cluster after planned changes. A client accepts the reply only from a server that has proved the present key in the TLS handshake. No login needed.</summary>
 public readonly record struct GetClusterTrustRequest() : IWireRequest<GetClusterTrustRequest, GetClusterTrustReply>
 {
     public const int FieldCount = 0;
@@ -7021,6 +7032,11 @@ public readonly record struct ReplacePasswordRequest(string Name, ReadOnlyMemory
 
     static int IWireFields<ReplacePasswordRequest>.Count => FieldCount;
 
+    static int IWireFields<ReplacePasswordRequest>.CountAdded(ulong version) => (version >= 5 ? 1 : 0);
+
+    /// <summary>From version 5 of the protocol on: seconds; the HSM refuses if a former password is valid for longer than this. Absent: that password ends at once</summary>
+    public ulong? Tolerance { get; init; }
+
     static Function IWireRequest<ReplacePasswordRequest, ReplacePasswordReply>.Function => Function.ReplacePassword;
 
     public static ReplacePasswordRequest Read(CborReader reader)
@@ -7028,7 +7044,8 @@ public readonly record struct ReplacePasswordRequest(string Name, ReadOnlyMemory
         var @name = Fields.Text(reader, 31, "ReplacePasswordRequest.Name");
         var @password = Fields.Bytes(reader, 64, "ReplacePasswordRequest.Password");
         var @overlap = Fields.UInt(reader);
-        return new ReplacePasswordRequest(@name, @password, @overlap);
+        var @tolerance = Fields.HasAdded(reader, 5) ? Fields.OptionalUInt(reader) : null;
+        return new ReplacePasswordRequest(@name, @password, @overlap) { Tolerance = @tolerance };
     }
 
     public void Write(CborWriter writer)
@@ -7036,6 +7053,7 @@ public readonly record struct ReplacePasswordRequest(string Name, ReadOnlyMemory
         Fields.Write(writer, Name);
         Fields.Write(writer, Password);
         Fields.Write(writer, Overlap);
+        if (FieldWriter.VersionOf(writer) >= 5) Fields.Write(writer, Tolerance);
     }
 }
 
@@ -7901,7 +7919,7 @@ public readonly record struct DeleteQuorumTokensReply() : IWireFields<DeleteQuor
     }
 }
 
-/// <summary>Deletes one of the admin's own tokens, if it exists. Since 0.11.0.</summary>
+/// <summary>Deletes one of the admin's own tokens, if it exists.</summary>
 /// <param name="ApprovalData">of the token</param>
 public readonly record struct DeleteQuorumTokenRequest(ReadOnlyMemory<byte> ApprovalData) : IWireRequest<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>
 {
@@ -10095,7 +10113,7 @@ public readonly record struct ListTrailsReply(string Cause, WireTrailAnchor[] An
     }
 }
 
-/// <summary>Tells when the former HSMs left, and so when their machines' logs of calls can have ended. Since 0.10.0.</summary>
+/// <summary>Tells when the former HSMs left, and so when their machines' logs of calls can have ended.</summary>
 public readonly record struct ListDeparturesRequest() : IWireRequest<ListDeparturesRequest, ListDeparturesReply>
 {
     public const int FieldCount = 0;
@@ -10134,7 +10152,7 @@ public readonly record struct ListDeparturesReply(WireFormerHsm[] Hsms) : IWireF
     }
 }
 
-/// <summary>Makes the HSM hand its root key to the installed program, which then runs in the same process. The reply comes before the restart. Since 0.11.0.</summary>
+/// <summary>Makes the HSM hand its root key to the installed program, which then runs in the same process. The reply comes before the restart.</summary>
 /// <param name="Program">the program that the caller expects. The HSM only compares it with its own path</param>
 /// <param name="CheckOnly">true: only tell whether it would restart</param>
 public readonly record struct RestartRequest(string Program, bool CheckOnly) : IWireRequest<RestartRequest, RestartReply>
@@ -10179,7 +10197,7 @@ public readonly record struct RestartReply(string Obstacle) : IWireFields<Restar
     }
 }
 
-/// <summary>Checks that admins have approved an open job, and does this HSM's part of it. Repeating it changes nothing. Since 0.11.0.</summary>
+/// <summary>Checks that admins have approved an open job, and does this HSM's part of it. Repeating it changes nothing.</summary>
 /// <param name="Name">shares, certificates, repository or receiver</param>
 /// <param name="Content">the job's shared record, as the caller has read it</param>
 /// <param name="CheckOnly">true: only check the approvals</param>
@@ -10224,7 +10242,7 @@ public readonly record struct RunJobReply() : IWireFields<RunJobReply>
     }
 }
 
-/// <summary>Checks that an admin or auditor who is logged in has sent a request for the logs to this machine's servers. It logs answers, and refusals of valid tickets. Since 0.11.0.</summary>
+/// <summary>Checks that an admin or auditor who is logged in has sent a request for the logs to this machine's servers. It logs answers, and refusals of valid tickets.</summary>
 /// <param name="Instance">the public key of the reader's instance</param>
 /// <param name="Ticket">from that instance's login</param>
 /// <param name="Question">the request to the servers</param>
@@ -10278,7 +10296,7 @@ public readonly record struct PermitReadingReply(string Cause) : IWireFields<Per
     }
 }
 
-/// <summary>Returns the state of this HSM as typed facts and codes, in every state. Since 0.11.0.</summary>
+/// <summary>Returns the state of this HSM as typed facts and codes, in every state.</summary>
 public readonly record struct GetHsmReportRequest() : IWireRequest<GetHsmReportRequest, GetHsmReportReply>
 {
     public const int FieldCount = 0;
@@ -10410,7 +10428,7 @@ public readonly record struct ProveBackupReply(ReadOnlyMemory<byte> Proof) : IWi
     }
 }
 
-/// <summary>Signs the cluster's head in a backup with this HSM's identity key. An HSM that lacks the cluster key of the backup's epoch can check this signature. Since 0.11.0.</summary>
+/// <summary>Signs the cluster's head in a backup with this HSM's identity key. An HSM that lacks the cluster key of the backup's epoch can check this signature.</summary>
 /// <param name="Proof">from ProveBackup, of the present epoch</param>
 public readonly record struct SignBackupRequest(ReadOnlyMemory<byte> Proof) : IWireRequest<SignBackupRequest, SignBackupReply>
 {

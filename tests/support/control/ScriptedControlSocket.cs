@@ -74,7 +74,7 @@ internal abstract class ScriptedControlSocket : IAsyncDisposable
 
     private ReadOnlyMemory<byte> Answer(byte[] frame)
     {
-        var reader = new FrameReader();
+        var reader = new FrameReader { Version = ProtocolLimits.Versions[^1] };
         var output = new FrameBuffer();
         var head = reader.Request(frame);
         try
@@ -84,7 +84,7 @@ internal abstract class ScriptedControlSocket : IAsyncDisposable
         }
         catch (HsmRefusedException refused)
         {
-            new FrameWriter().Refusal(output, head.Id, refused.Rv, 0, 0, refused.Cause);
+            new FrameWriter { Version = reader.Version }.Refusal(output, head.Id, refused.Rv, 0, 0, refused.Cause, (RefusalCode)refused.Reason);
         }
 
         return output.Written;

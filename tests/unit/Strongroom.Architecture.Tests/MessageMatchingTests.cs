@@ -12,7 +12,7 @@ public sealed partial class MessageMatchingTests
     // The files that read texts which this release does not choose, each with the author of these texts.
     private static readonly Dictionary<string, string> Exceptions = new()
     {
-        ["HsmCauses.cs"] = "HSMs of all releases. Released clients would refuse a reply with a code",
+        ["HsmCauses.cs"] = "HSMs of 0.11.0, whose refusals have no code",
         ["JsonFault.cs"] = ".NET's reader of JSON",
         ["EtcdErrors.cs"] = "etcd and gRPC",
         ["JoinDialogue.cs"] = "etcd",

@@ -5,6 +5,7 @@ using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Connections;
 
@@ -72,11 +73,11 @@ internal sealed class Connection : IAsyncDisposable
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    // These five properties are set before the connection gets calls of the program.
-    public HsmVisit? Visit { get; set; }
-
     /// <summary>The version of the protocol, after Hello.</summary>
-    public ulong Version { get; set; }
+    public ulong Version => _outbox.Version;
+
+    // These four properties are set before the connection gets calls of the program.
+    public HsmVisit? Visit { get; set; }
 
     public Lane Lane { get; set; }
 
@@ -101,6 +102,22 @@ internal sealed class Connection : IAsyncDisposable
 
     /// <summary>How many bytes were sent since data last arrived.</summary>
     public long UnansweredBytes => _outbox.UnansweredBytes;
+
+    /// <summary>Sends Hello, which must be the first request. The connection then uses the version that the HSM has chosen.</summary>
+    /// <exception cref="HsmRefusedException">The HSM or this client is too old for the other.</exception>
+    public async Task<HelloReply> GreetAsync(ulong id, ReadOnlyMemory<byte> instanceKey, string client, TimeSpan within, CancellationToken cancel)
+    {
+        try
+        {
+            var hello = await CallAsync<HelloRequest, HelloReply>(id, new(ProtocolLimits.Versions.ToArray(), instanceKey, client), within, cancel).InContext();
+            _outbox.Version = hello.Version;
+            return hello;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            throw new HsmRefusedException("Hello", refusal.Rv, $"the HSM at {_peer} is too old for this client. Upgrade it to Strongroom 0.11.0 or later");
+        }
+    }
 
     /// <summary>Sends a request, and waits for its reply for at most <paramref name="within"/>.</summary>
     /// <param name="id">Unique among the pending calls. A repeated request keeps it, so the HSM recognises it.</param>

@@ -237,12 +237,11 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 heldGate = connection.Visit.AttachGate;
             }
 
-            var canFetchLostReply = _options.TriesAgain && LostReplies.MustFetchLostReply(TRequest.Function, connection);
+            var canFetchLostReply = _options.TriesAgain && LostReplies.MustFetchLostReply(TRequest.Function);
             var call = canFetchLostReply
                 ? new LostReplies(Connector, _options.AnswerWithin).CallAsync<TRequest, TReply>(connection, id, request, cancel)
                 : connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home);
             var reply = await call.InContext();
-            LostReplies.RequireBothHandles(reply);
             _state.RecordSuccess(request, reply);
             TrackLogin(request, reply, connection);
             return reply;
@@ -255,11 +254,6 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 ChangeLogin(ticket: null, connection);
             }
 
-            throw;
-        }
-        catch (HsmUnreachableException lost) when (connection is not null && LostReplies.HsmDetectsRepeat(TRequest.Function, connection))
-        {
-            lost.IsRepetitionRecognised = true;
             throw;
         }
         finally

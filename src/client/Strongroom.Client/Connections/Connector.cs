@@ -167,8 +167,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         var connection = new Connection(stream, address.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm, Logger = Logger };
         try
         {
-            var request = new HelloRequest(ProtocolLimits.Versions.ToArray(), _key.PublicKey, options.Application);
-            var hello = await connection.CallAsync<HelloRequest, HelloReply>(NextId(), request, within, cancel).InContext();
+            var hello = await connection.GreetAsync(NextId(), _key.PublicKey, options.Application, within, cancel).InContext();
             if (options.ClusterId is { } wanted && hello.Cluster != wanted)
             {
                 throw new HsmNotTrustedException($"{address} belongs to {hello.Cluster}, not to {wanted}");
@@ -179,7 +178,6 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
                 Hellos.Record(Stopwatch.GetElapsedTime(startedAt));
             }
 
-            connection.Version = hello.Version;
             connection.Visit = Login.VisitOf(hello.Hsm);
             return (connection, hello);
         }

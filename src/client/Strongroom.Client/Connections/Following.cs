@@ -5,7 +5,7 @@ internal static class Following
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
 
-    /// <exception cref="HsmRefusedException">The HSM is older than 0.10.0, or can't read its store.</exception>
+    /// <exception cref="HsmRefusedException">The HSM can't read its store.</exception>
     public static async Task LearnAsync(Connector connector, Connection openConnection)
     {
         if (connector.Followed is not { } cluster || openConnection.Hsm is not { Location.Last: { } address } hsm)

@@ -85,7 +85,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
         {
-            PlanRetry(e);
+            PlanRetry();
         }
     }
 
@@ -98,18 +98,13 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
         {
-            PlanRetry(e);
+            PlanRetry();
         }
     }
 
-    // Schedules an early refresh of the HSM list. A refusal is not retried, because older HSMs always refuse.
-    private void PlanRetry(Exception failure)
-    {
-        if (failure is not HsmRefusedException)
-        {
-            Volatile.Write(ref _nextListRefreshAt, Math.Min(Volatile.Read(ref _nextListRefreshAt), Environment.TickCount64 + RetryMilliseconds));
-        }
-    }
+    // Schedules an early refresh of the HSM list.
+    private void PlanRetry() =>
+        Volatile.Write(ref _nextListRefreshAt, Math.Min(Volatile.Read(ref _nextListRefreshAt), Environment.TickCount64 + RetryMilliseconds));
 
     private void TryMoveAndLeaveGate(KnownHsm better)
     {

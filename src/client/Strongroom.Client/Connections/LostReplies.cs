@@ -1,5 +1,3 @@
-using Strongroom.Pkcs11;
-
 namespace Strongroom.Client.Connections;
 
 /// <summary>Sends requests that can't be repeated. If the connection breaks, the reply is fetched from the same HSM on a new connection.</summary>
@@ -7,34 +5,12 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
 {
     private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>Whether this HSM detects a repeated request. Older HSMs would run it twice.</summary>
-    public static bool HsmDetectsRepeat(Function function, Connection connection) =>
-        function switch
-        {
-            Function.Update or Function.Finish => connection.Version >= 3,
-            Function.SetPin or Function.InitPin => connection.Version >= 4,
-            _ => false,
-        };
+    /// <summary>Whether a request can be sent again: repeating it is harmless, or the HSM recognises its id.</summary>
+    public static bool MayRepeat(Function function) =>
+        ProtocolRepeats.MayRepeat(function) || function is Function.Update or Function.Finish or Function.SetPin or Function.InitPin;
 
     /// <summary>Whether a lost reply must be fetched from the HSM, because the request can't be sent again.</summary>
-    public static bool MustFetchLostReply(Function function, Connection connection)
-    {
-        var canFetch = connection.Version >= 3 && function != Function.ZeroizeAsAdmin;
-        return canFetch && !ProtocolRepeats.MayRepeat(function) && !HsmDetectsRepeat(function, connection);
-    }
-
-    /// <summary>Throws if a key pair lacks its session key. HSMs before 0.10.0 omit it for repeated requests.</summary>
-    public static void RequireBothHandles<TReply>(TReply reply)
-    {
-        if (reply is GenerateKeyPairReply pair && (pair.PublicHandle == 0 || pair.PrivateHandle == 0))
-        {
-            throw new HsmRefusedException(
-                nameof(Function.GenerateKeyPair),
-                Ckr.FunctionFailed,
-                "the key pair was created, but the handle of its session key was lost: destroy its token key and generate the pair again"
-            );
-        }
-    }
+    public static bool MustFetchLostReply(Function function) => !MayRepeat(function) && function != Function.ZeroizeAsAdmin;
 
     public async Task<TReply> CallAsync<TRequest, TReply>(Connection connection, ulong id, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>

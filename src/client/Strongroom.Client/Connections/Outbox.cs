@@ -31,6 +31,13 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     /// <summary>How many bytes were sent since <see cref="ResetUnansweredBytes"/>.</summary>
     public long UnansweredBytes => Volatile.Read(ref _unansweredBytes);
 
+    /// <summary>The connection's version of the protocol. It is set after Hello, before any other request.</summary>
+    public ulong Version
+    {
+        get => _writer.Version;
+        set => _writer.Version = _checker.Version = value;
+    }
+
     public void ResetUnansweredBytes() => Volatile.Write(ref _unansweredBytes, 0);
 
     /// <exception cref="HsmRefusedException">The request is too long.</exception>

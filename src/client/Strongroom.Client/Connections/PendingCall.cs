@@ -40,9 +40,13 @@ internal sealed class PendingCall<TReply>(Function function) : PendingCall
         }
         else
         {
-            var cause = reader.Cause();
+            var (cause, code) = reader.Refusal();
             var isBehind = head.Rv == (ulong)Status.Behind;
-            _source.TrySetException(isBehind ? new HsmBehindException(cause) : new HsmRefusedException(function.ToString(), head.Rv, cause));
+            _source.TrySetException(
+                isBehind
+                    ? new HsmBehindException(cause)
+                    : new HsmRefusedException(function.ToString(), head.Rv, cause) { Reason = HsmCauses.ReasonOf(code, cause) }
+            );
         }
     }
 

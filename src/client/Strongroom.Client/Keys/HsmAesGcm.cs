@@ -17,7 +17,7 @@ public sealed class HsmAesGcm
 
     internal HsmAesGcm(HsmKey key) => _key = key;
 
-    /// <summary>Released versions of Strongroom.AspNetCore use this property, so it must not change.</summary>
+    /// <summary>Strongroom.AspNetCore 0.11.0 uses this property, so it must not change.</summary>
     internal ulong Handle => _key.Handle;
 
     /// <summary>Encrypts data.</summary>

@@ -30,42 +30,9 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
 
     private async Task<byte[]> DeriveAsync(HsmSession session, WireMechanism mechanism, ulong length, CancellationToken cancel)
     {
-        try
-        {
-            var request = new DeriveSecretRequest(session.Id, mechanism, handle, length);
-            var reply = await session.Client.CallAsync<DeriveSecretRequest, DeriveSecretReply>(request, cancel).InContext();
-            return CopyAndClear(reply.Secret);
-        }
-        catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
-        {
-            return await DeriveInStepsAsync(session, mechanism, length).WaitAsync(cancel).InContext();
-        }
-    }
-
-    // For HSMs before 0.7.0: derives a temporary key, reads it and destroys it.
-    // It takes no cancellation token, because cancelling would leave that key in the HSM.
-    private async Task<byte[]> DeriveInStepsAsync(HsmSession session, WireMechanism mechanism, ulong length)
-    {
-        WireAttribute[] template =
-        [
-            KeyTemplate.Number(Cka.Class, Cko.SecretKey),
-            KeyTemplate.Number(Cka.KeyType, Ckk.GenericSecret),
-            KeyTemplate.Flag(Cka.Token, false),
-            KeyTemplate.Flag(Cka.Sensitive, false),
-            KeyTemplate.Flag(Cka.Extractable),
-            KeyTemplate.Number(Cka.ValueLen, length),
-        ];
-        var secret = await session.DeriveKeyAsync(mechanism, handle, template).InContext();
-        try
-        {
-            var attributes = await session.GetAttributesAsync(secret, [Cka.Value]).InContext();
-            var value = attributes[0].Value ?? throw new CryptographicException("The HSM did not return the agreed secret.");
-            return CopyAndClear(value);
-        }
-        finally
-        {
-            await session.DestroyObjectAsync(secret).InContext();
-        }
+        var request = new DeriveSecretRequest(session.Id, mechanism, handle, length);
+        var reply = await session.Client.CallAsync<DeriveSecretRequest, DeriveSecretReply>(request, cancel).InContext();
+        return CopyAndClear(reply.Secret);
     }
 
     private async Task<byte[]> DecryptWithRetryAsync(HsmClient client, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel)

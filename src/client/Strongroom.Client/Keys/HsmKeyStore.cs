@@ -182,7 +182,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Returns the AES key that has this handle, and then all other AES keys with this label, including shared ones.
-    /// Released versions of Strongroom.AspNetCore call this method, so it must not change.
+    /// Strongroom.AspNetCore 0.11.0 calls this method, so it must not change.
     /// </summary>
     internal Task<HsmAesGcm[]> FindAesGcmAsync(ulong? handle, string label, CancellationToken cancel) =>
         CallAsync(

@@ -41,13 +41,11 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
     public static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
     /// <summary>The attributes of the secret or private key.</summary>
-    public WireAttribute[] BuildKeyAttributes(bool isUsable)
+    public WireAttribute[] BuildKeyAttributes()
     {
         WireAttribute[] idOrSize = IsPair ? [_pairId] : Parameters; // For a pair, the public key has the size or curve.
-        return [.. idOrSize, .. BuildUsageFlags(isUsable), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
+        return [.. idOrSize, .. Uses.Select(use => Flag(use)), Label(Name.Label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)];
     }
-
-    public WireAttribute[] BuildUsageFlags(bool isUsable) => [.. Uses.Select(use => Flag(use, isUsable))];
 
     private static WireAttribute Curve(ECCurve curve)
     {

@@ -9,7 +9,7 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certificates)
 {
-    // Further attempts are needed if another program deletes the key, or creates it in steps at an older HSM.
+    // Further attempts are needed if another program creates or deletes the key meanwhile.
     private const int Attempts = 20;
 
     private readonly KeyCreation _creation = new(login);
@@ -72,14 +72,12 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
                 return created;
             }
 
-            if (attempt == Attempts)
+            if (ownKeys is not [] || attempt == Attempts)
             {
                 throw ownKeys.Count > 1
                     ? TooManyKeys(template.Name, ownKeys.Count)
                     : new CryptographicException($"The user's key with the label {template.Name.Label} does not permit this use. Choose another label.");
             }
-
-            await KeyCreation.PauseRandomlyAsync(cancel).InContext(); // Another program may be creating the key right now.
         }
     }
 

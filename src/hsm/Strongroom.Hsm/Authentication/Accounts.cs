@@ -87,7 +87,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         Login? keeps,
         CancellationToken cancel,
         TimeSpan overlap = default,
-        Func<ulong, DoneRequest[]>? records = null
+        Func<ulong, DoneRequest[]>? records = null,
+        ulong? toleranceSeconds = null
     )
     {
         if (!IsManageableRole(role) || _users.FindByRawName(role, name) is not { } user)
@@ -110,6 +111,12 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         Proposal<Outcome<UserRecord>> Replace(UserRecord current)
         {
+            // Only one former password is kept, so this change would end it.
+            if (FormerPassword.FindValid(current, state, clock.Wall) is { } valid && (valid.Until - clock.Wall).TotalSeconds > toleranceSeconds)
+            {
+                return Refuse(FormerPassword.StillValid);
+            }
+
             UserRecord changed = WithoutKeyServices(current, withdrawn) with
             {
                 PasswordHash = hash,

@@ -164,7 +164,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         }
 
         Cause requestPending = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, statement);
-        return tooFew is null ? requestPending : tooFew with { Text = $"{tooFew.Text}: {requestPending.Text}" };
+        return tooFew is null ? requestPending : tooFew with { Text = $"{tooFew.Text}: {requestPending.Text}", Code = requestPending.Code };
     }
 
     private Cause? RefuseTooFew(int admins, QuorumService service) =>

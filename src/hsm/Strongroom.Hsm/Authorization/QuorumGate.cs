@@ -116,7 +116,9 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return BindToLogin(login, requested.Value);
         }
 
-        return requested.Rv == Rv.FunctionRejected ? new Cause(Rv.FunctionRejected, $"Quorum Failed: {requested.Cause.Text}") : requested.Cause;
+        return requested.Rv == Rv.FunctionRejected
+            ? new Cause(Rv.FunctionRejected, $"Quorum Failed: {requested.Cause.Text}", Code: requested.Cause.Code)
+            : requested.Cause;
     }
 
     /// <summary>Takes the approvals for one change to a key. The user must already be allowed to make it.</summary>

@@ -15,6 +15,12 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
 {
     public static readonly TimeSpan MaxOverlap = TimeSpan.FromDays(30);
 
+    public static readonly Cause StillValid = new(
+        Rv.ActionProhibited,
+        "the user's former password is still valid, and another replacement would end it. Wait until the overlap is over",
+        Code: CauseCode.FormerPasswordValid
+    );
+
     public const string Prefix = ModuleRecord.Prefix + "passwords/";
     private const int Format = 1;
     private const int Fields = 5;

@@ -5,7 +5,7 @@ namespace Strongroom.Hsm.Outcomes;
 /// secrets or details of a decryption. All causes are in <see cref="Refusals"/>.
 /// </summary>
 /// <param name="Text">The sentence. It is the same for each occurrence of this refusal.</param>
-public sealed record Cause(Rv Rv, string Text, AttributeType? Attribute = null)
+public sealed record Cause(Rv Rv, string Text, AttributeType? Attribute = null, CauseCode Code = CauseCode.Other)
 {
     public Cause On(AttributeType attribute) => this with { Attribute = attribute };
 

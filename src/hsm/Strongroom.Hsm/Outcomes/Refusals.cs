@@ -258,11 +258,13 @@ public static class Refusals
     // The first words of these texts are the same as in CloudHSM, because scripts compare them.
     public static readonly Cause QuorumNeeded = new(
         Rv.FunctionRejected,
-        "Quorum approval is required for this operation: it needs an approved token of this login (cloudhsm-cli, quorum token-sign generate; for a key's quorum, --service key-usage or key-management). Libraries can't give approvals"
+        "Quorum approval is required for this operation: it needs an approved token of this login (cloudhsm-cli, quorum token-sign generate; for a key's quorum, --service key-usage or key-management). Libraries can't give approvals",
+        Code: CauseCode.ApprovalNeeded
     );
     public static readonly Cause QuorumNeededToDestroy = new(
         Rv.FunctionRejected,
-        "Quorum approval is required for this operation: in this cluster a key with a quorum value is destroyed only with approvals (setting named-approvals). Get a token for --service key-management, and run: cloudhsm-cli key delete --approval"
+        "Quorum approval is required for this operation: in this cluster a key with a quorum value is destroyed only with approvals (setting named-approvals). Get a token for --service key-management, and run: cloudhsm-cli key delete --approval",
+        Code: CauseCode.ApprovalNeeded
     );
     public static readonly Cause QuorumTokenUnknown = new(
         Rv.FunctionRejected,

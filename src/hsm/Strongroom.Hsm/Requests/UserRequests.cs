@@ -136,7 +136,8 @@ public sealed class UserRequests
         string name,
         ReadOnlyMemory<byte> password,
         ulong overlapSeconds,
-        CancellationToken cancel
+        CancellationToken cancel,
+        ulong? toleranceSeconds = null
     )
     {
         AuditSubject who = caller.Subject;
@@ -154,7 +155,17 @@ public sealed class UserRequests
             }
 
             var overlap = TimeSpan.FromSeconds(overlapSeconds);
-            return _accounts.ChangePasswordAsync(mandate, name, Role.CryptoUser, password, KeyServices.None, keeps: null, cancel, overlap);
+            return _accounts.ChangePasswordAsync(
+                mandate,
+                name,
+                Role.CryptoUser,
+                password,
+                KeyServices.None,
+                keeps: null,
+                cancel,
+                overlap,
+                toleranceSeconds: toleranceSeconds
+            );
         }
     }
 

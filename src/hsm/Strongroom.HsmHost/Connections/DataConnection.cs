@@ -270,7 +270,7 @@ internal sealed class DataConnection : IAsyncDisposable
         // Functions that only set up the connection are served on the loop, even if this HSM is behind the store.
         var isSetup = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
         var isEchoWithFullLog = !isSetup && head.Function == Function.Echo && !_hsm.Module.Audit.Admits;
-        if (isEchoWithFullLog && _hsm.Redirection.RedirectEcho(_peer.Version) is { } redirection)
+        if (isEchoWithFullLog && _hsm.Redirection.RedirectEcho() is { } redirection)
         {
             _exchange.Refuse(redirection);
             return true;

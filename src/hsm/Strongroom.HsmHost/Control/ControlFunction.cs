@@ -24,7 +24,7 @@ internal sealed record ControlFunction(Function Function, ControlFunction.Server
             else
             {
                 var cause = ProtocolText.Cut(outcome.Cause.ToString());
-                writer.Refusal(output, id, (ulong)outcome.Rv, epoch: 0, sequence: 0, cause);
+                writer.Refusal(output, id, (ulong)outcome.Rv, epoch: 0, sequence: 0, cause, (RefusalCode)outcome.Cause.Code);
             }
         }
     }

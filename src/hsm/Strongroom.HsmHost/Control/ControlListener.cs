@@ -131,6 +131,7 @@ internal sealed class ControlListener : IAsyncDisposable
                 frame.CopyTo(copy);
                 input.RemoveFirst(Frames.PrefixSize + copy.Length);
                 var head = reader.Request(copy);
+                writer.Version = head.Epoch; // This channel has no Hello. A client names its version here; 0.11.0 sends 0.
                 await (IsRoutine(head.Function) ? AnswerWhileConnectedAsync(connection, AnswerThisAsync, stopping) : AnswerThisAsync(stopping));
                 CryptographicOperations.ZeroMemory(copy);
                 await stream.WriteAsync(output.Written, stopping);
@@ -174,7 +175,7 @@ internal sealed class ControlListener : IAsyncDisposable
         }
         catch (NotNowException e)
         {
-            Refuse(new Cause(Rv.ActionProhibited, e.Message));
+            Refuse(new Cause(Rv.ActionProhibited, e.Message, Code: e.Code));
         }
         catch (Exception e) when (e is IdentityException or ShareException)
         {
@@ -194,7 +195,7 @@ internal sealed class ControlListener : IAsyncDisposable
                 Log.ControlRefused(_logger, head.Function, cause.Text);
             }
 
-            writer.Refusal(output, head.Id, (ulong)cause.Rv, epoch: 0, sequence: 0, ProtocolText.Cut(cause.Text));
+            writer.Refusal(output, head.Id, (ulong)cause.Rv, epoch: 0, sequence: 0, ProtocolText.Cut(cause.Text), (RefusalCode)cause.Code);
         }
     }
 }

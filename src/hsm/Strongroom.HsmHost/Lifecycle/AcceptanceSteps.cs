@@ -146,7 +146,9 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             var proven = await acceptance.ProveAdminsAsync(unaccepted, waivesFipsProvider, credentials, clock, cancel);
             if (!proven.IsOk)
             {
-                return IsWrongAdmin(proven.Cause, credentials.Count) ? proven.Cause : throw new NotNowException(proven.Cause.ToString());
+                return IsWrongAdmin(proven.Cause, credentials.Count)
+                    ? proven.Cause
+                    : throw new NotNowException(proven.Cause.ToString()) { Code = proven.Cause.Code };
             }
         }
         catch (DamagedRecordsException damage) when (damage.Acceptable!.Damaged != unaccepted.Damaged)

@@ -110,7 +110,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                 );
                 if (!installed.IsOk)
                 {
-                    throw new NotNowException(installed.Cause.ToString());
+                    throw new NotNowException(installed.Cause.ToString()) { Code = installed.Cause.Code };
                 }
 
                 await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, detail: null);

@@ -103,6 +103,7 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
             return false;
         }
 
+        calls.Version = hello.Version;
         var proof = new AttachRequest(SignChallenge(seed, hello));
         return await calls.SendAsync<AttachRequest, AttachReply>(proof, ReachWithin) is not null;
     }
@@ -125,6 +126,12 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
         private ReplyHead _lastReply;
 
         public Rv LastRv => (Rv)_lastReply.Rv;
+
+        public ulong Version
+        {
+            get => _writer.Version;
+            set => _writer.Version = value;
+        }
 
         /// <returns>Null if the HSM refuses the request.</returns>
         public async Task<TReply?> SendAsync<TRequest, TReply>(TRequest request, TimeSpan within)

@@ -33,9 +33,6 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 
     public RequestHead Head { get; private set; }
 
-    /// <summary>The request's id if the client may repeat parts and changes of PINs, which it does from version 3 on. Otherwise 0.</summary>
-    public ulong RepeatableId => Peer.Version >= 3 ? Head.Id : 0;
-
     public IBufferWriter<byte> Output => output;
 
     /// <summary>The unsent replies in <see cref="Output"/>.</summary>
@@ -56,11 +53,20 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// <summary>Not null if the function has not answered, because it must run on the <see cref="ComputePool"/>. It identifies the key.</summary>
     public ulong? SlowKey { get; private set; }
 
-    private static FrameWriter Writer => _writerOfThread ??= new();
+    private FrameWriter Writer
+    {
+        get
+        {
+            var writer = _writerOfThread ??= new();
+            writer.Version = Peer.Version;
+            return writer;
+        }
+    }
 
     /// <exception cref="WireFormatException">The frame is not a request.</exception>
     public void Start(ReadOnlyMemory<byte> frame)
     {
+        Reader.Version = Peer.Version;
         Head = Reader.Request(frame);
         MustCatchUp = false;
         SlowKey = null;
@@ -129,8 +135,8 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     private void Refuse(Cause cause, Position position)
     {
         Peer.Hsm.Counters.CountRefusal();
-        cause = Peer.Hsm.Redirection.Apply(cause, Head.Function, Peer.Version, Peer.Caller, Head.Id);
+        cause = Peer.Hsm.Redirection.Apply(cause, Head.Function, Peer.Caller, Head.Id);
         var explained = Peer.Caller is { } caller ? Module.Logins.Explain(caller, cause) : cause;
-        Writer.Refusal(output, Head.Id, (ulong)cause.Rv, position.Epoch, position.Sequence, explained.ToString());
+        Writer.Refusal(output, Head.Id, (ulong)cause.Rv, position.Epoch, position.Sequence, explained.ToString(), (RefusalCode)explained.Code);
     }
 }

@@ -7,7 +7,10 @@ namespace Strongroom.HsmHost.Protocol;
 internal static class Handshake
 {
     private const int ChallengeSize = 32;
-    private static readonly Cause NoCommonVersion = new(Rv.FunctionNotSupported, "client and HSM have no version of the protocol in common");
+
+    // C clients show only the first 130 bytes of these texts. New clients explain CKR_FUNCTION_NOT_SUPPORTED as an HSM that is too old.
+    private static readonly Cause ClientTooOld = new(Rv.FunctionFailed, "this client is too old for the HSM. Upgrade the client to Strongroom 0.11.0 or later");
+    private static readonly Cause HsmTooOld = new(Rv.FunctionNotSupported, "the HSM is too old for this client's version of the protocol. Upgrade the HSM");
     private static readonly Cause BadInstanceKey = new(Rv.ArgumentsBad, "an instance key has 32 bytes");
 
     public static Outcome<HelloReply> Hello(Exchange exchange, HelloRequest request)
@@ -21,8 +24,9 @@ internal static class Handshake
         var commonVersions = ProtocolLimits.Versions.ToArray().Intersect(request.Versions).ToArray();
         if (commonVersions.Length == 0)
         {
-            peer.EndReason = NoCommonVersion.Text;
-            return NoCommonVersion;
+            var refusal = request.Versions.Any(offered => offered > ProtocolLimits.Versions[^1]) ? HsmTooOld : ClientTooOld;
+            peer.EndReason = refusal.Text;
+            return refusal;
         }
 
         if (request.Instance.Length != InstanceKey.Size)

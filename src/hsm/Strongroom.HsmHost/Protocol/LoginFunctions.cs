@@ -38,7 +38,7 @@ internal static class LoginFunctions
     }
 
     public static ValueTask<Outcome> SetPinAsync(Exchange exchange, SetPinRequest request, CancellationToken cancel) =>
-        exchange.Module.Logins.SetPinAsync(exchange.Caller, new SessionId(request.Session), request.OldPin, request.NewPin, cancel, exchange.RepeatableId);
+        exchange.Module.Logins.SetPinAsync(exchange.Caller, new SessionId(request.Session), request.OldPin, request.NewPin, cancel, exchange.Head.Id);
 
     public static ValueTask<Outcome> InitPinAsync(Exchange exchange, InitPinRequest request, CancellationToken cancel) =>
         exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel);

@@ -78,7 +78,7 @@ internal static class Objects
             new ObjectHandle(request.Handle),
             Templates.FromWire(request.Template),
             cancel,
-            exchange.Peer.Version > 1 ? exchange.Head.Id : 0 // No id for version 1, whose clients reuse request ids.
+            exchange.Head.Id
         );
 
     public static Outcome<FindObjectsReply> Find(Exchange exchange, FindObjectsRequest request)

@@ -32,8 +32,8 @@ internal sealed class Peer(ServingHsm hsm, ClientSocket socket)
     /// <summary>The trust anchor under which the client's certificate is valid. Null if the client presented no valid certificate.</summary>
     public ClientTrustAnchor? ClientAnchor { get; set; }
 
-    /// <summary>The version of the protocol on this connection. Set by Hello.</summary>
-    public ulong Version { get; set; }
+    /// <summary>The version of the protocol on this connection. The oldest one until Hello sets it.</summary>
+    public ulong Version { get; set; } = ProtocolLimits.Versions[0];
 
     /// <summary>The public key that the instance claims to have. Set by Hello.</summary>
     public InstanceKey? ClaimedKey { get; set; }

@@ -6,7 +6,7 @@ using Strongroom.Hsm.Sessions;
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>
-/// Decides which refusals send the client to another HSM. All released clients ask another HSM after the answer "behind", and keep asking
+/// Decides which refusals send the client to another HSM. Clients ask another HSM after the answer "behind", and keep asking
 /// until their time is over. So a lack of space is answered in this way only while another HSM may have space.
 /// </summary>
 /// <param name="mayOthersLog">Returns whether the audit log of another HSM may have space. It must not block.</param>
@@ -29,15 +29,9 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
     private readonly ConcurrentDictionary<(InstanceKey, ulong Request), int> _redirections = new();
 
     /// <summary>Returns the refusal as the client gets it. <c>Behind.Rv</c> makes the client try another HSM.</summary>
-    /// <param name="version">The client's version of the protocol. Version 1 has only the return values of PKCS#11.</param>
     /// <param name="request">The request's id, which stays the same when the client repeats it.</param>
-    public Cause Apply(Cause cause, Function function, ulong version, CallingInstance? caller = null, ulong request = 0)
+    public Cause Apply(Cause cause, Function function, CallingInstance? caller = null, ulong request = 0)
     {
-        if (version <= 1)
-        {
-            return cause.Rv == Behind.Rv ? cause with { Rv = Rv.FunctionFailed } : cause;
-        }
-
         if (!hasOtherHsms())
         {
             return cause;
@@ -66,10 +60,10 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
     }
 
     /// <summary>Returns a refusal that sends a client's Echo to another HSM, for use when the log is full.</summary>
-    /// <returns>Null if no other HSM has space in its log, or if the client uses protocol version 1.</returns>
-    public Cause? RedirectEcho(ulong version)
+    /// <returns>Null if no other HSM has space in its log.</returns>
+    public Cause? RedirectEcho()
     {
-        var answer = Apply(Refusals.AuditFull, Function.Echo, version);
+        var answer = Apply(Refusals.AuditFull, Function.Echo);
         return answer.Rv == Behind.Rv ? answer : null;
     }
 

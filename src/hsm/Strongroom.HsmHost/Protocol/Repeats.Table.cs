@@ -28,8 +28,8 @@ internal static partial class Repeats
         Rule<BeginRequest>((_, request) => new Keeping(ReplyKind.Change, request.Session)),
         Rule<CancelRequest>((_, request) => new Keeping(ReplyKind.Change, request.Session)),
         Rule<WrapKeyRequest>((_, request) => new Keeping(ReplyKind.Output, request.Session)),
-        Rule<UpdateRequest>((exchange, request) => KeepPartIfRepeatable(exchange, request.Session)),
-        Rule<FinishRequest>((exchange, request) => KeepPartIfRepeatable(exchange, request.Session)),
+        Rule<UpdateRequest>((_, request) => new Keeping(ReplyKind.Part, request.Session)),
+        Rule<FinishRequest>((_, request) => new Keeping(ReplyKind.Part, request.Session)),
         Rule<PerformRequest>((exchange, request) => KeepIfConsentNeeded(exchange, request.Session, request.Key)),
         Rule<PerformForRequest>((exchange, request) => KeepIfConsentNeeded(exchange, request.Session, request.Key)),
         Rule<DeriveSecretRequest>((exchange, request) => KeepIfConsentNeeded(exchange, request.Session, request.BaseKey)),
@@ -46,8 +46,6 @@ internal static partial class Repeats
             : Rules.OfType<Func<Exchange, TRequest, Keeping?>>().SingleOrDefault();
 
     private static Func<Exchange, TRequest, Keeping?> Rule<TRequest>(Func<Exchange, TRequest, Keeping?> rule) => rule;
-
-    private static Keeping? KeepPartIfRepeatable(Exchange exchange, ulong session) => exchange.RepeatableId == 0 ? null : new Keeping(ReplyKind.Part, session);
 
     // Keeps a single-part operation's reply only if its key needs consent for each use. Other such operations change
     // nothing, so they can run again. Keeping their replies would cost a copy, and retain plaintext.

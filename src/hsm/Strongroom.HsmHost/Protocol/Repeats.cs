@@ -66,8 +66,8 @@ internal static partial class Repeats
     // Returns the kept replies of the session or instance. Null if a repetition of this request can't be recognised.
     private static KeptReplies? FindKeptReplies(Exchange exchange, Keeping keeping)
     {
-        // Clients with version 1 of the protocol use the same ids on each connection.
-        if (exchange.Peer.Version < 2 || exchange.Head.Id == 0)
+        // Nobody waits for the reply to a request with the id 0.
+        if (exchange.Head.Id == 0)
         {
             return null;
         }

@@ -33,7 +33,7 @@ internal static class Users
             : UnknownRole;
 
     public static ValueTask<Outcome> ReplacePasswordAsync(Exchange exchange, ReplacePasswordRequest request, CancellationToken cancel) =>
-        exchange.Module.Users.ReplacePasswordAsync(exchange.Caller, request.Name, request.Password, request.Overlap, cancel);
+        exchange.Module.Users.ReplacePasswordAsync(exchange.Caller, request.Name, request.Password, request.Overlap, cancel, request.Tolerance);
 
     // Verifying the signature takes time, so this function runs outside the reading loop.
     public static Outcome<PrepareAdminReply> PrepareAdmin(Exchange exchange, PrepareAdminRequest request)

@@ -1,7 +1,6 @@
 using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
@@ -126,7 +125,7 @@ internal static class EveryHsm
         try
         {
             var info = await deadline.AskAsync<GetClusterInfoReply, HsmUnreachableException>(client.GetClusterInfoAsync);
-            var places = await ListMembersAsync(client, deadline.Token);
+            var places = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), deadline.Token)).Hsms;
             return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token), Cause: null);
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
@@ -139,18 +138,6 @@ internal static class EveryHsm
         }
 
         Reply<T> Failed(string cause) => new(address, Hsm: null, Places: [], Value: null, cause);
-    }
-
-    private static async Task<WireHsmPlace[]> ListMembersAsync(HsmClient client, CancellationToken cancel)
-    {
-        try
-        {
-            return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
-        }
-        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
-        {
-            return []; // HSMs of the first release do not name the others.
-        }
     }
 
     private static HostAndPort AddressOf(WireHsmPlace place) => new(place.Address, (int)place.Port);

@@ -33,11 +33,8 @@ internal static class HealthCommand
         var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), EveryHsm.AnswerTimeout, call.Cancel);
         var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
         var answeringHsm = hsms.First(hsm => hsm.Value is not null).Address;
-
-        // HSMs of older releases do not send their settings with their health. The first release never sends them.
-        var settings = answers.Select(answer => answer.Settings).FirstOrDefault(sent => sent.Length > 0)
-            ?? await TryListAsync(cluster, answeringHsm, client => client.ListSettingsAsync(call.Cancel));
-        var users = await TryListAsync(cluster, answeringHsm, client => client.ListUsersAsync(call.Cancel));
+        var settings = answers[0].Settings;
+        var users = await TryListUsersAsync(cluster, answeringHsm, call.Cancel);
         var admins = users.Count(user => user.Role == (ulong)Role.Admin);
         var hsmWarnings = hsms.SelectMany(hsm => ListWarnings(hsm, hsms.Count, settings));
         string[] warnings = [.. hsmWarnings.Concat(WarnOfClientCertificates(cluster.Configuration)).Distinct()];
@@ -103,12 +100,12 @@ internal static class HealthCommand
         settings.Where(setting => setting.Name == name).Select(setting => setting.Value).FirstOrDefault();
 
     // Asks without a login. Returns an empty list if the HSM refuses or does not answer.
-    private static async Task<T[]> TryListAsync<T>(ClusterLink cluster, HostAndPort hsm, Func<HsmClient, Task<IReadOnlyList<T>>> list)
+    private static async Task<IReadOnlyList<WireUser>> TryListUsersAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
     {
         await using var client = cluster.CreateClientFor(hsm, EveryHsm.AnswerTimeout);
         try
         {
-            return [.. await list(client)];
+            return await client.ListUsersAsync(cancel);
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
         {

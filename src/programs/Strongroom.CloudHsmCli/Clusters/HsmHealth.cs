@@ -8,8 +8,8 @@ namespace Strongroom.CloudHsmCli.Clusters;
 /// <param name="IsStoreAway">Whether the HSM can't read the cluster's store.</param>
 /// <param name="Unerased">HSMs that were removed from the cluster without a proof that they were erased.</param>
 /// <param name="Settings">The settings that can be read without a login.</param>
-/// <param name="ReadForm">The newest format of records that the HSM's program can read. 0 if the HSM does not report it.</param>
-/// <param name="WrittenForm">The newest format in which the cluster writes records. 0 if the HSM does not report it.</param>
+/// <param name="ReadForm">The newest format of records that the HSM's program can read.</param>
+/// <param name="WrittenForm">The newest format in which the cluster writes records.</param>
 /// <param name="LostStoreMembers">The names of the etcd members that do not answer this HSM.</param>
 /// <param name="EarlierGcm">How earlier releases used AES-GCM, from the HSM's audit log. Null if the HSM does not report it.</param>
 internal sealed record HsmHealth(
@@ -39,23 +39,23 @@ internal sealed record HsmHealth(
     public static async Task<HsmHealth> AskAsync(HsmClient client, CancellationToken cancel)
     {
         // This request makes the HSM read the store. Send it first, so that GetHealth reports the newest position.
-        var cluster = await TryCallAsync<GetClusterHealthRequest, GetClusterHealthReply>(client, new(), cancel);
+        var cluster = await client.CallAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel);
         var began = Stopwatch.GetTimestamp();
         var health = await client.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
         var latency = Stopwatch.GetElapsedTime(began);
-        var disks = await TryCallAsync<GetFullDisksRequest, GetFullDisksReply>(client, new(), cancel);
+        var disks = await client.CallAsync<GetFullDisksRequest, GetFullDisksReply>(new(), cancel);
         var members = await TryCallAsync<GetStoreMembersRequest, GetStoreMembersReply>(client, new(), cancel);
         var gcm = await TryCallAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(client, new(), cancel);
         var info = await TryCallAsync<GetClusterInfoRequest, GetClusterInfoReply>(client, new(), cancel);
         return new HsmHealth(
             health,
             latency,
-            [.. (disks?.Disks ?? []).Select(disk => disk.Name)],
-            cluster?.StoreAway ?? false,
-            cluster?.Unerased ?? [],
-            cluster?.Settings ?? [],
-            cluster?.ReadForm ?? 0,
-            cluster?.WrittenForm ?? 0,
+            [.. disks.Disks.Select(disk => disk.Name)],
+            cluster.StoreAway,
+            cluster.Unerased,
+            cluster.Settings,
+            cluster.ReadForm,
+            cluster.WrittenForm,
             [.. (members?.Members ?? []).Where(member => !member.Up).Select(member => member.Name)],
             gcm
         )
@@ -70,7 +70,7 @@ internal sealed record HsmHealth(
 
     public static string FormatTime(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Returns null if the HSM refuses the request, as older releases do if they don't know it.</summary>
+    /// <summary>Returns null if the HSM refuses the request, for example because its store is unavailable.</summary>
     public static async Task<TReply?> TryCallAsync<TRequest, TReply>(HsmClient client, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : struct, IWireFields<TReply>

@@ -76,47 +76,9 @@ internal static class SettingCommand
         var given = Settings.Where(option => call.Get(option) is not null);
         var changes = given.Select(option => new WireSetting(option.Name["--".Length..], call.Get(option)!)).ToArray();
         var cluster = await call.LoggedInAsync();
-        if (changes.Contains(new WireSetting("require-fips-provider", "on")))
-        {
-            const string Remedy = "Every HSM must run with a FIPS provider: docs/security/fips.md";
-            await RequireNoObjectionAsync(cluster, CheckFipsProviderAsync, Remedy, call.Cancel);
-        }
-
-        if (changes.Contains(new WireSetting("local-socket", "off")))
-        {
-            await RequireNoObjectionAsync(cluster, CheckLocalSocketAsync, "Upgrade and start every HSM.", call.Cancel);
-        }
-
         await ApprovalFile.SendIfGivenAsync(call);
         await cluster.Client.ChangeSettingsAsync(changes, call.Cancel);
         return await DescribeAsync(cluster, call.Cancel);
-    }
-
-    // Objects if require-fips-provider would stop the HSM. HSMs before release 0.10 don't check this themselves.
-    private static Task<string> CheckFipsProviderAsync(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel) =>
-        Task.FromResult(info is { Mode: "FIPS", FipsProvider: false } ? "has no FIPS provider" : "");
-
-    // An HSM that does not know the setting local-socket would stop, so return an objection for it.
-    // Check its list of settings, not its record format: some HSMs with format 10 lack the setting.
-    private static async Task<string> CheckLocalSocketAsync(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel)
-    {
-        var settings = await hsm.ListSettingsAsync(cancel);
-        return settings.Any(setting => setting.Name == "local-socket") ? "" : "does not know local-socket";
-    }
-
-    // Refuses the change if an HSM objects or does not answer. `check` returns "" if the HSM agrees.
-    private static async Task RequireNoObjectionAsync(
-        ClusterLink cluster,
-        Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<string>> check,
-        string remedy,
-        CancellationToken cancel
-    )
-    {
-        var hsms = await EveryHsm.AskAsync(cluster, check, EveryHsm.AnswerTimeout, cancel);
-        if (hsms.FirstOrDefault(hsm => hsm.Value is null or { Length: > 0 }) is { } objector)
-        {
-            throw new CommandRefusedException($"{objector.Name} {objector.Value ?? "does not answer"}, so nothing was changed. {remedy}");
-        }
     }
 
     private static async Task<JsonNode> DescribeAsync(ClusterLink cluster, CancellationToken cancel)

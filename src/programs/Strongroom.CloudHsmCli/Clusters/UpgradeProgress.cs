@@ -14,7 +14,7 @@ internal static class UpgradeProgress
             );
     }
 
-    // Orders HSMs by the newest record format that they read (0 in the first release), then by version.
+    // Orders HSMs by the newest record format that they read, then by version.
     private static (ulong ReadForm, Version Version) ReleaseOf(HsmHealth answer) =>
         (answer.ReadForm, Version.TryParse(answer.Health.Version, out var version) ? version : new Version(0, 0));
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;
 
@@ -35,13 +34,9 @@ internal static class ListKeysCommand
         var session = await call.SessionAsync();
         var wantsDetails = call.Get(Verbose);
         var (total, keys) = await filter.FindAsync(session, start, count, wantsDetails ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
-
-        // An older HSM hides most attributes, such as CKA_LOCAL, from admins. Details would wrongly show them as false.
-        static bool HasDetails(WireFoundKey key) => key.Attributes.Any(result => result is { Type: Cka.Local, Value: not null });
-        var shown =
-            wantsDetails && keys.All(HasDetails)
-                ? await KeyView.DescribeFullyAsync(session, keys, call.Cancel)
-                : [.. keys.Select(key => KeyView.DescribeBriefly(key.Handle, key.Attributes))];
+        var shown = wantsDetails
+            ? await KeyView.DescribeFullyAsync(session, keys, call.Cancel)
+            : [.. keys.Select(key => KeyView.DescribeBriefly(key.Handle, key.Attributes))];
         var answer = new JsonObject
         {
             ["matched_keys"] = new JsonArray([.. shown]),

@@ -66,7 +66,7 @@ internal sealed class RawConnection : IDisposable
     /// <summary>Sends the hello request. Returns the data that the instance must sign to attach.</summary>
     public async Task<byte[]> HelloAsync()
     {
-        await SendAsync<HelloRequest, HelloReply>(1, new([1], Key.PublicKey, "raw"));
+        await SendAsync<HelloRequest, HelloReply>(1, new(ProtocolLimits.Versions.ToArray(), Key.PublicKey, "raw"));
         Assert.Equal(0UL, (await ReceiveAsync()).Rv);
         var hello = _reader.Fields<HelloReply>();
         return [.. "strongroom attach v1\0"u8, .. hello.Challenge.Span, .. Encoding.UTF8.GetBytes(hello.Cluster), 0, .. Encoding.UTF8.GetBytes(hello.Hsm)];
@@ -107,10 +107,9 @@ internal sealed class RawConnection : IDisposable
     /// <param name="ask">sends the request and returns the CKR_ value of its answer</param>
     public static async Task<ulong> WhileBehindAsync(Func<Task<ulong>> ask)
     {
-        const ulong behind = 6; // to clients of protocol version 1
         for (var i = 0; ; i++)
         {
-            if (await ask() is var rv && (rv != behind || i == 100))
+            if (await ask() is var rv && (rv != (ulong)Status.Behind || i == 100))
             {
                 return rv;
             }

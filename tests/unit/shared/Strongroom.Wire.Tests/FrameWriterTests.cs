@@ -62,7 +62,7 @@ public sealed class FrameWriterTests
         var output = new FrameBuffer();
         writer.Request<LoginRequest, LoginReply>(output, 1, 0, 0, new LoginRequest(1, secret));
         var cbor = typeof(FrameWriter).GetField("_cbor", BindingFlags.NonPublic | BindingFlags.Instance)!.GetValue(writer)!;
-        var buffer = (byte[])cbor.GetType().GetField("_buffer", BindingFlags.NonPublic | BindingFlags.Instance)!.GetValue(cbor)!;
+        var buffer = (byte[])typeof(System.Formats.Cbor.CborWriter).GetField("_buffer", BindingFlags.NonPublic | BindingFlags.Instance)!.GetValue(cbor)!;
         Assert.Equal(-1, buffer.AsSpan().IndexOf(secret));
         var written = output.Written;
         Assert.NotEqual(-1, written.Span.IndexOf(secret));

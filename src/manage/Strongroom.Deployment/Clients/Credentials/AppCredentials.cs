@@ -207,12 +207,15 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         var end = overlapEnds.DefaultIfEmpty().Max();
         if (end > time.GetUtcNow() + MachineClocks.MaxSkew)
         {
-            throw new RefusalException(
-                $"Nothing was changed, because the former credentials of {name} are valid until {end:u}. Another rotation would end them at once.",
-                "If no program uses them any more, add --yes."
-            );
+            throw OverlapNotOver(name, end);
         }
     }
+
+    private static RefusalException OverlapNotOver(string name, DateTimeOffset end) =>
+        new(
+            $"Nothing was changed, because the former credentials of {name} are valid until {end:u}. Another rotation would end them at once.",
+            "If no program uses them any more, add --yes."
+        );
 
     // Returns when each replaced access key ends, and the former password. Without a former password, that is now.
     private async Task<List<DateTimeOffset>> ListOverlapEndsAsync(string name, CancellationToken cancel)
@@ -284,8 +287,13 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             );
         }
 
+        // The HSM repeats the check of the previous overlap in its transaction, because two rotations can pass it at once.
+        var request = new ReplacePasswordRequest(name, password, (ulong)seconds)
+        {
+            Tolerance = KeepsPreviousOverlap(overlap) ? (ulong)MachineClocks.MaxSkew.TotalSeconds : null,
+        };
         return approve(new ApprovedChange(ApprovedOperation.ReplacePassword, $"{name} {(ulong)seconds}", Role.CryptoUser), () =>
-            SendAsync(() => client.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(new(name, password, (ulong)seconds), cancel))
+            SendAsync(() => client.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(request, cancel))
         );
 
         // Runs after the admins have approved. The draft bundle is written only now, because the next run tries its
@@ -310,6 +318,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             try
             {
                 await send();
+            }
+            catch (HsmRefusedException refused) when (refused.Reason == RefusalReason.FormerPasswordValid)
+            {
+                BundleFiles.DeleteDraft(file);
+                throw OverlapNotOver(name, (await ListOverlapEndsAsync(name, cancel)).Max());
             }
             catch (HsmRefusedException refused) when (refused.Rv is Ckr.FunctionRejected or Ckr.ArgumentsBad)
             {

@@ -75,6 +75,33 @@ public sealed class FormerPasswordTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(0, 120ul, CauseCode.FormerPasswordValid)]
+    [InlineData(3479, 120ul, CauseCode.FormerPasswordValid)]
+    [InlineData(3480, 120ul, null)]
+    [InlineData(3599, 0ul, CauseCode.FormerPasswordValid)]
+    [InlineData(3600, 0ul, null)]
+    [InlineData(0, ulong.MaxValue, null)]
+    public async Task Replacement_is_refused_while_the_overlap_lasts_longer_than_its_tolerance(int seconds, ulong tolerance, CauseCode? refusal)
+    {
+        _hsm.Clock.Jump(TimeSpan.FromSeconds(seconds));
+
+        Outcome done = await ReplaceAsync(await _hsm.AdminAsync(), Third, tolerance: tolerance);
+
+        Assert.Equal(refusal, done.Cause?.Code);
+        Assert.Equal(refusal is null ? [Present, Third] : [Former, Present], await WorkingPasswordsAsync());
+    }
+
+    [Fact]
+    public async Task Only_one_of_simultaneous_replacements_succeeds()
+    {
+        Outcome[] done = await Task.WhenAll(Enumerable.Range(0, 4).Select(at => ReplaceAsync(_admin, $"password-{at}", name: "bob", tolerance: 120).AsTask()));
+
+        Assert.Single(done, outcome => outcome.IsOk);
+        Assert.Equal(3, done.Count(outcome => outcome.Cause?.Code == CauseCode.FormerPasswordValid));
+        Assert.True((await _hsm.TryLoginAsync($"bob:{Former}")).IsOk);
+    }
+
     [Fact]
     public async Task Former_password_cannot_change_the_credentials()
     {
@@ -126,8 +153,8 @@ public sealed class FormerPasswordTests : IAsyncLifetime
         Assert.Equal(Rv.PinLocked, (await _hsm.TryLoginAsync($"alice:{Present}")).Rv);
     }
 
-    private ValueTask<Outcome> ReplaceAsync(TestInstance who, string password, ulong overlap = Overlap, string name = "alice") =>
-        _hsm.Module.Users.ReplacePasswordAsync(who.Caller, name, TestHsm.Bytes(password), overlap, TestHsm.Cancel);
+    private ValueTask<Outcome> ReplaceAsync(TestInstance who, string password, ulong overlap = Overlap, string name = "alice", ulong? tolerance = null) =>
+        _hsm.Module.Users.ReplacePasswordAsync(who.Caller, name, TestHsm.Bytes(password), overlap, TestHsm.Cancel, tolerance);
 
     private ValueTask<Outcome> ChangeAsync(TestInstance who) =>
         _hsm.Module.Users.ChangePasswordAsync(who.Caller, "alice", Role.CryptoUser, TestHsm.Bytes(Third), TestHsm.Cancel);

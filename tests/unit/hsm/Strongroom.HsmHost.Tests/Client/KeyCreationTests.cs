@@ -53,7 +53,7 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
 
         var session = await hsms.OpenSessionAsync(other);
         await using var owner = session.Client;
-        await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), KeyTemplate.Aes("planted").BuildKeyAttributes(isUsable: true), new KeyTerms([user]), Cancel);
+        await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), KeyTemplate.Aes("planted").BuildKeyAttributes(), new KeyTerms([user]), Cancel);
         var planted = await keys.GetAesGcmAsync("planted", Cancel);
         var secret = (await keys.GetOrCreateAesGcmAsync("planted", Cancel)).Encrypt(new byte[1]);
         Assert.Throws<AuthenticationTagMismatchException>(() => planted.Decrypt(secret));
@@ -98,7 +98,7 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
             var pair = KeyTemplate.ECDsa("pair", P256);
             return (
                 await client.CallAsync<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(
-                    new(session.Id, creation, new(pair.Mechanism, 0), pair.BuildKeyAttributes(isUsable: true), pair.PublicKeyAttributes),
+                    new(session.Id, creation, new(pair.Mechanism, 0), pair.BuildKeyAttributes(), pair.PublicKeyAttributes),
                     Cancel
                 )
             ).Handle;
@@ -122,7 +122,7 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
         await Assert.ThrowsAsync<KeyNotFoundException>(() => keys.DeleteKeyAsync(user, HsmKeyKind.EllipticCurve, Cancel));
         Assert.Throws<HsmKeyRefusedException>(() => signing.SignHash(new byte[32]));
 
-        await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), KeyTemplate.Aes(user).BuildKeyAttributes(isUsable: true), Cancel);
+        await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), KeyTemplate.Aes(user).BuildKeyAttributes(), Cancel);
         await Assert.ThrowsAsync<CryptographicException>(() => keys.DeleteKeyAsync(user, HsmKeyKind.Aes, Cancel));
         Assert.Equal(2, (await keys.ListAsync(Cancel)).Count);
     }
@@ -184,7 +184,7 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
         await hsms.AsAdminAsync(admin => admin.ChangeSettingsAsync([new("wrap-with-trusted", "on")], Cancel));
         try
         {
-            Assert.Equal(32, (await DeriveAsync(template.BuildKeyAttributes(isUsable: true))).Secret.Length);
+            Assert.Equal(32, (await DeriveAsync(template.BuildKeyAttributes())).Secret.Length);
         }
         finally
         {
@@ -192,9 +192,11 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
         }
 
         Assert.Empty(await session.FindAsync([KeyTemplate.Flag(Cka.Token, false)], Cancel));
-        await Assert.ThrowsAsync<HsmRefusedException>(() => DeriveAsync(template.BuildKeyAttributes(isUsable: false)));
         await Assert.ThrowsAsync<HsmRefusedException>(() =>
-            DeriveAsync([.. template.BuildKeyAttributes(isUsable: true), new(Cka.DeriveTemplate, default, [KeyTemplate.Flag(Cka.Sensitive)])])
+            DeriveAsync([.. template.BuildKeyAttributes().Select(given => given.Type == Cka.Derive ? KeyTemplate.Flag(Cka.Derive, false) : given)])
+        );
+        await Assert.ThrowsAsync<HsmRefusedException>(() =>
+            DeriveAsync([.. template.BuildKeyAttributes(), new(Cka.DeriveTemplate, default, [KeyTemplate.Flag(Cka.Sensitive)])])
         );
 
         async Task<DeriveSecretReply> DeriveAsync(WireAttribute[] ofKey)

@@ -40,7 +40,7 @@ internal sealed class SigningConnection : IDisposable
 
     private async Task<ulong> LoginAsync()
     {
-        await _raw.SendAsync<LoginRequest, LoginReply>(3, new((ulong)UserType.User, "app:userpassword"u8.ToArray()));
+        await _raw.SendAsync<LoginRequest, LoginReply>(++_requests, new((ulong)UserType.User, "app:userpassword"u8.ToArray()));
         return await AnswerAsync();
     }
 }

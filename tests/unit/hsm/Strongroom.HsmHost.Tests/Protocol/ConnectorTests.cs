@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Strongroom.Client;
 using Strongroom.Client.Connections;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -38,14 +39,48 @@ public sealed class ConnectorTests : IDisposable
     }
 
     [Fact]
+    public async Task Open_says_that_an_HSM_without_a_common_version_is_too_old()
+    {
+        _hsm.On<HelloRequest, HelloReply>(_ => throw new HsmRefusedException("", Ckr.FunctionNotSupported, "no version of the protocol in common"));
+
+        var refusal = await Assert.ThrowsAsync<HsmRefusedException>(() => _connector.OpenAsync(_known, Within, Cancel));
+
+        Assert.Equal($"the HSM at {_hsm.EndPoint} is too old for this client. Upgrade it to Strongroom 0.11.0 or later", refusal.Cause);
+    }
+
+    [Theory]
+    [InlineData(4UL, null, RefusalReason.TooFewAdmins)]
+    [InlineData(5UL, 120UL, RefusalReason.FormerPasswordValid)]
+    public async Task Version_of_the_HSM_decides_the_fields_of_requests_and_refusals(ulong version, ulong? tolerance, RefusalReason reason)
+    {
+        ulong? received = 1;
+        _hsm.Version = version;
+        _hsm.On<ReplacePasswordRequest, ReplacePasswordReply>(request =>
+        {
+            received = request.Tolerance;
+            throw new HsmRefusedException("", Ckr.ActionProhibited, "approval by 2 different admin(s) is needed")
+            {
+                Reason = RefusalReason.FormerPasswordValid,
+            };
+        });
+        await using var connection = await _connector.OpenAsync(_known, Within, Cancel);
+
+        var refusal = await Assert.ThrowsAsync<HsmRefusedException>(() =>
+            connection.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(99, new("app", default, 60) { Tolerance = 120 }, Within, Cancel)
+        );
+
+        Assert.Equal((tolerance, reason), (received, refusal.Reason));
+    }
+
+    [Fact]
     public async Task Open_learns_the_id_and_the_version_of_the_HSM()
     {
-        _hsm.Version = 2;
+        _hsm.Version = 4;
 
         await using var connection = await _connector.OpenAsync(_known, Within, Cancel);
         await _connector.PingAsync(connection, Within, Cancel);
 
-        Assert.Equal((_hsm.Id, 2UL, true), (connection.Visit!.Hsm, connection.Version, connection.Visit.IsCurrent));
+        Assert.Equal((_hsm.Id, 4UL, true), (connection.Visit!.Hsm, connection.Version, connection.Visit.IsCurrent));
         Assert.Same(_known, connection.Hsm);
         Assert.Equal((1, 0, 1), (_hsm.Count(Function.Attach), _hsm.Count(Function.CloseAllSessions), _hsm.Pings));
     }

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Strongroom.Client;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -135,19 +136,37 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
         using var first = await RawConnection.OpenAsync(hsm.EndPoint);
         var proof = first.Key.Sign(await first.HelloAsync());
         using var second = await RawConnection.OpenAsync(hsm.EndPoint);
-        await second.SendAsync<HelloRequest, HelloReply>(1, new([1], first.Key.PublicKey, "replay"));
+        await second.SendAsync<HelloRequest, HelloReply>(1, new([4], first.Key.PublicKey, "replay"));
         await second.ReceiveAsync();
         Assert.NotEqual(0UL, (await second.AttachAsync(proof)).Rv);
     }
 
-    [Fact]
-    public async Task Client_of_another_version_gets_a_version_error()
+    [Theory]
+    [InlineData(new ulong[] { 1 }, Ckr.FunctionFailed, "Upgrade the client")]
+    [InlineData(new ulong[] { 1, 2, 3 }, Ckr.FunctionFailed, "Upgrade the client")]
+    [InlineData(new ulong[] { 1000 }, Ckr.FunctionNotSupported, "Upgrade the HSM")]
+    public async Task Client_without_a_common_version_learns_what_to_upgrade(ulong[] versions, ulong rv, string advice)
     {
         using var raw = await RawConnection.OpenAsync(hsm.EndPoint);
-        await raw.SendAsync<HelloRequest, HelloReply>(1, new([ProtocolLimits.Versions[^1] + 1], raw.Key.PublicKey, "from the future"));
-        Assert.NotEqual(0UL, (await raw.ReceiveAsync()).Rv);
-        Assert.Contains("version", raw.Reader.Cause(), StringComparison.Ordinal);
+        await raw.SendAsync<HelloRequest, HelloReply>(1, new(versions, raw.Key.PublicKey, "another release"));
+        Assert.Equal(rv, (await raw.ReceiveAsync()).Rv);
+        var (cause, code) = raw.Reader.Refusal();
+        Assert.Contains(advice, cause, StringComparison.Ordinal);
+        Assert.Null(code);
         Assert.True(await raw.IsClosedAsync());
+    }
+
+    [Theory]
+    [InlineData(new ulong[] { 1, 2, 3, 4 }, null)]
+    [InlineData(new ulong[] { 4, 5 }, RefusalCode.Other)]
+    public async Task Refusals_have_a_code_from_version_5_on(ulong[] versions, RefusalCode? code)
+    {
+        using var raw = await RawConnection.OpenAsync(hsm.EndPoint);
+        await raw.SendAsync<HelloRequest, HelloReply>(1, new(versions, raw.Key.PublicKey, "raw"));
+        await raw.ReceiveAsync();
+        Assert.Equal(versions[^1], raw.Reader.Fields<HelloReply>().Version);
+        Assert.NotEqual(0UL, (await raw.AttachAsync(new byte[64])).Rv);
+        Assert.Equal(code, raw.Reader.Refusal().Code);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task HSM_of_an_older_release_lists_no_HSMs_and_still_serves()
+    public async Task HSM_that_refuses_to_list_the_HSMs_still_serves()
     {
         _hsms[0].Listed = null;
         await using var client = Client();
@@ -180,30 +180,28 @@ public sealed class FailoverTests : IDisposable
         Assert.Equal((2, 1), (_hsms[0].Count(Function.Login), _hsms[0].Count(Function.RenewTicket)));
     }
 
-    [Theory]
-    [InlineData(2, 1)]
-    [InlineData(3, 2)]
-    public async Task Part_whose_answer_was_lost_is_repeated_only_at_an_HSM_that_recognises_it(ulong version, int sent)
+    [Fact]
+    public async Task Part_whose_answer_was_lost_is_repeated()
     {
-        (_hsms[0].Version, _hsms[0].LosesNextPart) = (version, true);
+        _hsms[0].LosesNextPart = true;
         await using var client = Client(options => options with { FollowCluster = false });
 
-        var failure = await Record.ExceptionAsync(() => client.CallAsync<UpdateRequest, UpdateReply>(new(3, (ulong)Use.Sign, default), Cancel));
+        await client.CallAsync<UpdateRequest, UpdateReply>(new(3, (ulong)Use.Sign, default), Cancel);
 
-        Assert.Equal((sent, sent == 1), (_hsms[0].Count(Function.Update), failure is HsmUnreachableException { MayHaveTakenEffect: true }));
+        Assert.Equal(2, _hsms[0].Count(Function.Update));
     }
 
     [Fact]
     [SystemTest(Needs.RealTime)]
     public async Task Closing_an_idle_connection_does_not_fail_a_call_that_cannot_be_repeated()
     {
-        _hsms[0].Version = 2;
+        _hsms[0].On((DeleteUserRequest _) => new DeleteUserReply());
         await using var client = Client(options => options with { FollowCluster = false });
         await EchoAsync(client);
         await Waiting.UntilAsync(() => client.Connections.Single().SinceHeard > TimeSpan.FromSeconds(1));
         _hsms[0].ClosesAtNextRequest = true;
-        await client.CallAsync<UpdateRequest, UpdateReply>(new(3, (ulong)Use.Sign, default), Cancel);
-        Assert.Equal(1, _hsms[0].Count(Function.Update));
+        await client.DeleteUserAsync("app", Role.CryptoUser, Cancel);
+        Assert.Equal(1, _hsms[0].Count(Function.DeleteUser));
     }
 
     [Fact]

@@ -44,7 +44,7 @@ internal sealed class FakeHsm : IDisposable
 
     public string Id => $"hsm-{EndPoint.Port}";
 
-    /// <summary>What it answers to ListHsms; null: it refuses, as an HSM of an older release does.</summary>
+    /// <summary>What it answers to ListHsms; null: it refuses.</summary>
     public IReadOnlyList<FakeHsm>? Listed { get; set; }
 
     public string Zone { get; set; } = "zone-1";
@@ -129,11 +129,11 @@ internal sealed class FakeHsm : IDisposable
             var reply = new ArrayBufferWriter<byte>();
             try
             {
-                new FrameWriter().Reply(reply, head.Id, 1, 1, answer(reader.Fields<TRequest>()));
+                new FrameWriter { Version = Version }.Reply(reply, head.Id, 1, 1, answer(reader.Fields<TRequest>()));
             }
             catch (HsmRefusedException refusal)
             {
-                new FrameWriter().Refusal(reply, head.Id, refusal.Rv, 1, 1, refusal.Cause);
+                new FrameWriter { Version = Version }.Refusal(reply, head.Id, refusal.Rv, 1, 1, refusal.Cause, (RefusalCode)refusal.Reason);
             }
 
             return reply.WrittenMemory;
@@ -211,7 +211,7 @@ internal sealed class FakeHsm : IDisposable
 
     private async Task AnswerAsync(SslStream stream, TcpClient socket)
     {
-        var reader = new FrameReader();
+        var reader = new FrameReader { Version = Version };
         var length = new byte[Frames.PrefixSize];
         var writing = new SemaphoreSlim(1, 1);
         while (true)
@@ -291,7 +291,7 @@ internal sealed class FakeHsm : IDisposable
             return script(head, reader);
         }
 
-        var (writer, reply) = (new FrameWriter(), new ArrayBufferWriter<byte>());
+        var (writer, reply) = (new FrameWriter { Version = Version }, new ArrayBufferWriter<byte>());
         switch (head.Function)
         {
             case Function.Hello:

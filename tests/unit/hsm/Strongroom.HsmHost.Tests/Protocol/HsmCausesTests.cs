@@ -1,10 +1,11 @@
 using Strongroom.Client;
 using Strongroom.Files;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>The client recognizes the texts that the HSM really sends.</summary>
+/// <summary>The client finds the same reason in the code of a refusal as in its text, which is all that version 4 has.</summary>
 public sealed class HsmCausesTests
 {
     [Fact]
@@ -13,11 +14,13 @@ public sealed class HsmCausesTests
         Assert.Equal(RefusalReason.ApprovalNeeded, ReasonOf(Refusals.QuorumNeeded));
         Assert.Equal(RefusalReason.TooFewAdmins, ReasonOf(AdminRefusals.TooFew(2)));
         Assert.Equal(RefusalReason.TooFewAdmins, ReasonOf(AdminRefusals.TooFewToAccept(2)));
+        Assert.Equal(RefusalReason.ApprovalNeeded, ReasonOf(Refusals.QuorumNeededToDestroy));
+        Assert.Equal(RefusalReason.ApprovalNeeded, ReasonOf(AdminRefusals.NotRequested(Refusals.StoreFull)));
         Assert.Equal(RefusalReason.Other, ReasonOf(Refusals.PinWrong));
     }
 
     [Fact]
-    public void Operation_of_a_login_keeps_its_released_reason_when_it_opens_a_request()
+    public void Operation_of_a_login_keeps_its_reason_when_it_opens_a_request()
     {
         var cause = AdminRefusals.Requested(AdminRefusals.RequestWaits(3, "an act", 2));
 
@@ -43,5 +46,23 @@ public sealed class HsmCausesTests
         Assert.Equal(("bob", "a different admin's act"), HsmCauses.MissingSignatureOf(cause.Text));
     }
 
-    private static RefusalReason ReasonOf(Cause cause) => new HsmRefusedException("Test", (ulong)cause.Rv, cause.Text).Reason;
+    [Fact]
+    public void HSM_protocol_and_client_have_the_same_codes()
+    {
+        Assert.Equal(
+            Enum.GetValues<RefusalCode>().Select(code => (code.ToString(), (int)code)),
+            Enum.GetValues<CauseCode>().Select(code => (code.ToString(), (int)code))
+        );
+        Assert.All(Enum.GetValues<RefusalCode>(), code => Assert.Equal(code.ToString(), ReasonOf(code).ToString()));
+        Assert.Equal(RefusalReason.Other, ReasonOf((RefusalCode)1000));
+    }
+
+    private static RefusalReason ReasonOf(RefusalCode code) => HsmCauses.ReasonOf(code, Refusals.QuorumNeeded.Text);
+
+    private static RefusalReason ReasonOf(Cause cause)
+    {
+        var fromText = new HsmRefusedException("Test", (ulong)cause.Rv, cause.Text).Reason;
+        Assert.Equal(fromText, ReasonOf((RefusalCode)cause.Code));
+        return fromText;
+    }
 }

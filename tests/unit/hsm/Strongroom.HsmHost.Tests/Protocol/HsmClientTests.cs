@@ -208,19 +208,6 @@ public sealed class HsmClientTests : IDisposable
     }
 
     [Fact]
-    public async Task Key_pair_without_a_handle_is_not_returned_to_the_program()
-    {
-        await using var client = new HsmClient(_lone.Options);
-        Fake.On<GenerateKeyPairRequest, GenerateKeyPairReply>(_ => new(0, 2));
-
-        var refusal = await Assert.ThrowsAsync<HsmRefusedException>(() =>
-            client.CallAsync<GenerateKeyPairRequest, GenerateKeyPairReply>(new(3, 1, new(1, 0), [], []), Cancel)
-        );
-
-        Assert.Equal(Ckr.FunctionFailed, refusal.Rv);
-    }
-
-    [Fact]
     public async Task Single_call_is_not_repeated()
     {
         Assert.Equal(7, (await AskAsync()).Data.Span[0]);

@@ -159,7 +159,7 @@ public sealed class LocalSocketTests(TestHsm hsm) : IClassFixture<TestHsm>, IDis
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        await raw.SendAsync<TRequest, TReply>(3, request);
+        await raw.SendAsync<TRequest, TReply>(id: 0, request); // The HSM does not take such requests for repetitions.
         return (Rv)(await raw.ReceiveAsync()).Rv;
     }
 

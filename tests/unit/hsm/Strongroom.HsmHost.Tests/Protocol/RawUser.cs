@@ -10,6 +10,7 @@ internal sealed class RawUser(RawConnection connection) : IDisposable
     public const ulong Session = 3;
 
     private ulong _creation;
+    private ulong _requests = 10;
 
     public RawConnection Connection => connection;
 
@@ -32,7 +33,7 @@ internal sealed class RawUser(RawConnection connection) : IDisposable
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        await connection.SendAsync<TRequest, TReply>(3, request);
+        await connection.SendAsync<TRequest, TReply>(++_requests, request);
         Assert.Equal(Rv.Ok, (Rv)(await connection.ReceiveAsync()).Rv);
         return connection.Reader.Fields<TReply>();
     }

@@ -14,36 +14,30 @@ public sealed class RedirectionTests
     public void Approvals_use_the_admins_part_of_a_full_log() => Assert.Equal(RoomClaim.Admin, RoomClaims.Of(Functions.Find(Function.ApproveRequest)!));
 
     [Theory]
-    [InlineData(Function.Login, 2, true, AskAnother)]
-    [InlineData(Function.GenerateKey, 2, true, AskAnother)]
-    [InlineData(Function.DestroyObject, 2, true, AskAnother)]
-    [InlineData(Function.Login, 2, false, Rv.DeviceError)]
-    [InlineData(Function.Login, 1, true, Rv.DeviceError)]
-    [InlineData(Function.SetPin, 2, true, Rv.DeviceError)]
-    public void Repeatable_request_goes_to_another_HSM_when_the_store_does_not_answer(Function function, ulong version, bool hasOthers, Rv expected) =>
-        Assert.Equal(expected, Create(hasOthers).Apply(Refusals.StoreBusy, function, version).Rv);
+    [InlineData(Function.Login, true, AskAnother)]
+    [InlineData(Function.GenerateKey, true, AskAnother)]
+    [InlineData(Function.DestroyObject, true, AskAnother)]
+    [InlineData(Function.Login, false, Rv.DeviceError)]
+    [InlineData(Function.SetPin, true, Rv.DeviceError)]
+    public void Repeatable_request_goes_to_another_HSM_when_the_store_does_not_answer(Function function, bool hasOthers, Rv expected) =>
+        Assert.Equal(expected, Create(hasOthers).Apply(Refusals.StoreBusy, function).Rv);
 
     [Fact]
     public void Change_that_may_have_been_made_is_not_redirected() =>
-        Assert.Same(Refusals.CommitUnknown, Create().Apply(Refusals.CommitUnknown, Function.DestroyObject, version: 2));
-
-    [Fact]
-    public void Client_of_version_1_gets_only_return_values_of_PKCS11() =>
-        Assert.Equal(Rv.FunctionFailed, Create().Apply(Redirection.Behind, Function.Login, version: 1).Rv);
+        Assert.Same(Refusals.CommitUnknown, Create().Apply(Refusals.CommitUnknown, Function.DestroyObject));
 
     [Theory]
-    [InlineData(2, true, true, AskAnother)]
-    [InlineData(2, true, false, Rv.DeviceMemory)]
-    [InlineData(2, false, true, Rv.DeviceMemory)]
-    [InlineData(1, true, true, Rv.DeviceMemory)]
-    public void Full_log_redirects_only_when_another_HSM_may_have_space(ulong version, bool hasOthers, bool mayOthersLog, Rv expected) =>
-        Assert.Equal(Refusals.AuditFull with { Rv = expected }, Create(hasOthers, mayOthersLog).Apply(Refusals.AuditFull, Function.Perform, version));
+    [InlineData(true, true, AskAnother)]
+    [InlineData(true, false, Rv.DeviceMemory)]
+    [InlineData(false, true, Rv.DeviceMemory)]
+    public void Full_log_redirects_only_when_another_HSM_may_have_space(bool hasOthers, bool mayOthersLog, Rv expected) =>
+        Assert.Equal(Refusals.AuditFull with { Rv = expected }, Create(hasOthers, mayOthersLog).Apply(Refusals.AuditFull, Function.Perform));
 
     [Fact]
     public void Full_log_redirects_Echo_only_if_another_HSM_may_have_space()
     {
-        Assert.NotNull(Create().RedirectEcho(version: 2));
-        Assert.Null(Create(mayOthersLog: false).RedirectEcho(version: 2));
+        Assert.NotNull(Create().RedirectEcho());
+        Assert.Null(Create(mayOthersLog: false).RedirectEcho());
     }
 
     [Theory]
@@ -70,8 +64,7 @@ public sealed class RedirectionTests
 
         Assert.DoesNotContain(AskAnother, Answers(Refusals.StoreFull, Function.GenerateKey));
 
-        Rv[] Answers(Cause cause, Function function) =>
-            [.. Enumerable.Repeat(++request, 3).Select(id => redirection.Apply(cause, function, version: 2, caller, id).Rv)];
+        Rv[] Answers(Cause cause, Function function) => [.. Enumerable.Repeat(++request, 3).Select(id => redirection.Apply(cause, function, caller, id).Rv)];
     }
 
     private static Redirection Create(bool hasOthers = true, bool mayOthersLog = true) => new(() => hasOthers, () => mayOthersLog);

@@ -223,12 +223,12 @@ public sealed class StandingLoginTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_a_key_of_the_required_size_encrypts_and_the_request_is_named_if_the_HSM_can_log_it()
+    public async Task Only_a_key_of_the_required_size_encrypts_and_the_request_is_named()
     {
         var request = Guid.NewGuid();
         await using var login = new StandingLogin(Client(), "app", Right) { Time = _clock, EncryptionKeySize = 32 };
         _keys[1] = ("app", 32);
-        Assert.Equal("Encrypt 1 data nobody", await PerformAsync(login, Use.Encrypt, request));
+        Assert.Equal("Encrypt 1 data nobody", await PerformAsync(login, Use.Encrypt));
         _hsm.On<PerformForRequest, PerformForReply>(call => new(Describe(call.Use, call.Key, call.Data, call.Request)));
         Assert.Equal($"Encrypt 1 data {request}", await PerformAsync(login, Use.Encrypt, request));
         Assert.Equal(1, _hsm.Count(Function.GetAttributes));

@@ -39,18 +39,27 @@ public static class Readers
         return complaint ?? (allocated <= bound ? null : $"{allocated} bytes were allocated for {input.Length}, at most {bound}");
     }
 
-    /// <summary>Reads a request. An accepted request has exactly one encoding, so writing it again must give the same bytes.</summary>
+    /// <summary>Reads a request. An accepted request has exactly one encoding in each version, so writing it again must give the same bytes.</summary>
     public static void Request<TRequest, TReply>(ReadOnlyMemory<byte> frame)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        var reader = new FrameReader();
+        var reader = new FrameReader { Version = ProtocolLimits.Versions[^1] };
         var head = reader.Request(frame);
         var request = reader.Fields<TRequest>();
         if (head.Function == TRequest.Function)
         {
             var output = new ArrayBufferWriter<byte>(frame.Length + Frames.PrefixSize);
-            Writer.Value!.Request<TRequest, TReply>(output, head.Id, head.Epoch, head.Sequence, request);
+            foreach (var version in ProtocolLimits.Versions)
+            {
+                if (output.WrittenCount < frame.Length + Frames.PrefixSize)
+                {
+                    output.Clear();
+                    Writer.Value!.Version = version;
+                    Writer.Value.Request<TRequest, TReply>(output, head.Id, head.Epoch, head.Sequence, request);
+                }
+            }
+
             Same(frame, output);
         }
     }
@@ -62,6 +71,7 @@ public static class Readers
         var reader = new FrameReader();
         var head = reader.Reply(frame);
         var output = new ArrayBufferWriter<byte>(frame.Length + Frames.PrefixSize);
+        Writer.Value!.Version = ProtocolLimits.Versions[0];
         if (head.Rv != 0)
         {
             Writer.Value!.Refusal(output, head.Id, head.Rv, head.Epoch, head.Sequence, reader.Cause());
@@ -71,7 +81,11 @@ public static class Readers
             Writer.Value!.Reply(output, head.Id, head.Epoch, head.Sequence, reader.Fields<TReply>());
         }
 
-        Same(frame, output);
+        // The frame is longer only if it has added fields.
+        if (output.WrittenCount >= frame.Length + Frames.PrefixSize)
+        {
+            Same(frame, output);
+        }
     }
 
     /// <summary>Returns the function number of a request.</summary>

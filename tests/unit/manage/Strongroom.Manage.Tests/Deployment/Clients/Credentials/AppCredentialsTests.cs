@@ -220,6 +220,26 @@ public sealed class AppCredentialsTests : ApplicationSite
         Assert.Equal((isRefused, !isRefused, false), (_pin == DraftPin, File.Exists(Out), BundleFiles.HasDraft(Out)));
     }
 
+    [Theory]
+    [InlineData(false, 120UL)]
+    [InlineData(true, null)]
+    public async Task Rotation_is_refused_by_the_HSM_when_another_one_was_faster(bool isConfirmed, ulong? tolerance)
+    {
+        AddShop();
+        ulong? sent = 1;
+        Site.Hsm.On<ReplacePasswordRequest, ReplacePasswordReply>(request =>
+        {
+            sent = request.Tolerance;
+            _formerEnd = (ulong)(Site.Time.GetUtcNow() + Hour).ToUnixTimeSeconds();
+            return sent is null ? new() : throw new HsmRefusedException("", Ckr.ActionProhibited, "refused") { Reason = RefusalReason.FormerPasswordValid };
+        });
+
+        var failure = await Record.ExceptionAsync(() => (isConfirmed ? Confirmed : WithAdmin).RotateAsync("shop", Out, Hour, Cancel));
+
+        Assert.Equal(isConfirmed ? null : "If no program uses them any more, add --yes.", (failure as RefusalException)?.Remedy);
+        Assert.Equal((tolerance, isConfirmed, false), (sent, File.Exists(Out), BundleFiles.HasDraft(Out)));
+    }
+
     [Fact]
     public async Task Rotation_keeps_the_password_in_the_draft_when_the_access_key_is_refused()
     {
