@@ -17,7 +17,7 @@ public sealed record SentAdmission(
     byte[] Admission
 )
 {
-    /// <summary>The settings that the new HSM takes from the others. Null if an earlier release wrote the admission.</summary>
+    /// <summary>The settings that the new HSM takes from the others.</summary>
     public InheritedSettings? Settings { get; init; }
 
     /// <summary>The admitting machine's endpoint, if a KMS server was enrolled with the HSM. Otherwise null.</summary>

@@ -6,14 +6,14 @@ namespace Strongroom.Deployment.Hsms.Adding;
 public sealed record SentApplication(string Cluster, string Hsm, string Address, string IdentityRequest, byte[] Application)
 {
     /// <summary>
-    /// The HSM's root of trust, if <c>hsm enroll</c> chose it by default. Null if a person chose it, or if an earlier release wrote the application.
+    /// The HSM's root of trust, if <c>hsm enroll</c> chose it by default. Null if a person chose it.
     /// </summary>
     public string? UnchosenRootOfTrust { get; init; }
 
-    /// <summary>The HSM's root of trust, as its machine states it. Null before release 0.10.0.</summary>
+    /// <summary>The HSM's root of trust, as its machine states it.</summary>
     public string? RootOfTrust { get; init; }
 
-    /// <summary>DIR on the new HSM's machine, for the command that must be run there next. Null if an earlier release wrote the application.</summary>
+    /// <summary>DIR on the new HSM's machine, for the command that must be run there next.</summary>
     public string? Directory { get; init; }
 
     /// <summary>The name of the KMS server that joins with the HSM. Null if only the HSM joins.</summary>

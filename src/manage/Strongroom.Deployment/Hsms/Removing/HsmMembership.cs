@@ -154,7 +154,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
                 var receipt = await leaving.EraseAsync(hsm.Hsm, cancel);
                 if (!savedReceipt.Exists)
                 {
-                    await savedReceipt.WriteAsync(receipt, cancel); // HSMs of earlier releases don't store it
+                    await savedReceipt.WriteAsync(receipt, cancel);
                 }
             }
         }
