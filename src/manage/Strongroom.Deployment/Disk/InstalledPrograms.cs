@@ -3,9 +3,6 @@ namespace Strongroom.Deployment.Disk;
 /// <summary>Finds Strongroom's own programs. They are in the same folder as the program that runs now.</summary>
 public static class InstalledPrograms
 {
-    /// <summary>The version of a process that answers without naming its version. All later versions name it.</summary>
-    public const string UnreportedVersion = "0.1.0";
-
     internal static readonly string Folder = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
 
     /// <summary>The version of the program that runs now: major.minor.patch.</summary>

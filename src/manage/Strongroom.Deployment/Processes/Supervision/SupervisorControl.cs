@@ -80,34 +80,16 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public async Task RenewAsync(CancellationToken cancel)
     {
         await TakeOverIfGoneAsync(cancel);
-        using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
         var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
-        if (Array.Find(children, child => child.Name == ServersProgram.Name) is not { } servers || supervisor is null)
+        if (children.Any(TooOldPrograms.IsFromTooOld))
         {
-            return; // No supervisor runs, or it is from one of the first releases, and its HSMs would end with it.
+            throw new RefusalException($"The supervisor of {layout.Root} can't restart itself, because {TooOldPrograms.Cause}.");
         }
 
-        if (Version.TryParse(servers.SenderVersion, out var version) && version >= new Version(0, 11, 0))
+        // Without the servers' process, no supervisor runs, or it is part of `strongroom dev`.
+        if (Array.Find(children, child => child.Name == ServersProgram.Name) is { } servers)
         {
             await AwaitRenewalAsync(servers, cancel);
-            return;
-        }
-
-        // An earlier release can't renew itself, so end it. Don't end process 1, because its container would end too.
-        if (supervisor.Id == 1 || ReplacedCode.Of(supervisor.Id) is [])
-        {
-            return;
-        }
-
-        var awaitsSystemd = ServiceUnit.FindByMainProcess(supervisor.Id) is not null;
-        supervisor.End();
-        await supervisor.WaitAsync(_time, cancel);
-
-        // Wait until systemd has restarted its service. Otherwise the caller might start a supervisor outside it.
-        for (var poll = new PollTimer(StartWithin, _time); awaitsSystemd && !poll.IsOver; await poll.PauseAsync(cancel))
-        {
-            var hasRestarted = await AskForReportAsync(cancel) is not null;
-            awaitsSystemd = !hasRestarted;
         }
     }
 
@@ -128,7 +110,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return null;
         }
 
-        var version = report.SenderVersion ?? InstalledPrograms.UnreportedVersion;
+        var version = report.SenderVersion ?? "unknown";
         if (await FindManualStepAsync(supervisor.Id, cancel) is { } remedy)
         {
             var message = $"Version {version} in {folder} still runs {layout.Root}, not {InstalledPrograms.Version}.";
@@ -146,11 +128,11 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         await AskForReportAsync(cancel) is [{ SenderVersion: { } version }, ..] && Version.Parse(version) > Version.Parse(InstalledPrograms.Version);
 
     /// <summary>Ends a supervisor that a command has started, so that a service can run DIR. The HSMs continue, and the service takes them over.</summary>
-    /// <returns>False if no supervisor runs, if a service has started it, or if its HSMs would end with it.</returns>
+    /// <returns>False if no supervisor runs, if a service has started it, or if its HSMs can't be taken over.</returns>
     public async Task<bool> YieldToServiceAsync(CancellationToken cancel)
     {
         using var supervisor = ProcessHandle.FindListeningOn(layout.SupervisorSocket);
-        if (supervisor is null || ServiceUnit.FindByMainProcess(supervisor.Id) is not null || !await DoHsmsSurviveAsync(cancel))
+        if (supervisor is null || ServiceUnit.FindByMainProcess(supervisor.Id) is not null || !await CanTakeOverHsmsAsync(cancel))
         {
             return false;
         }
@@ -227,7 +209,6 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <summary>Waits until these HSMs or etcd members stop. First remove them from strongroom.json.</summary>
     public async Task AwaitRemovedAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
     {
-        ChildReport[]? children = null;
         for (var poll = new PollTimer(StopWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
             if (PidFile.FindSupervisorPid(layout) is null)
@@ -236,24 +217,14 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
                 return;
             }
 
-            children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel) ?? children;
+            var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel);
             if (children is not null && !children.Any(child => hsms.Contains(child.Name)))
             {
                 return;
             }
         }
 
-        // The time is over. A supervisor that does not run the servers is from an older release.
-        static bool HasServers(ChildReport[] reports) => reports.Any(child => child.Name == ServersProgram.Name);
-        var isOlderSupervisor = children is not null && !DevelopmentMode.IsOn(layout) && !HasServers(children);
-        if (!isOlderSupervisor)
-        {
-            throw new RefusalException($"{string.Join(", ", hsms)}: not stopped within {StopWithin.TotalSeconds} s.");
-        }
-
-        // A supervisor of an older release can only add HSMs. So stop everything and start the remaining HSMs again.
-        await StopAsync(cancel);
-        await StartAsync(cancel);
+        throw new RefusalException($"{string.Join(", ", hsms)}: not stopped within {StopWithin.TotalSeconds} s.");
     }
 
     private Task<ChildReport[]?> AskForReportAsync(CancellationToken cancel) => SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel);
@@ -352,13 +323,12 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return "Use the programs in that folder.";
         }
 
-        return await DoHsmsSurviveAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
+        return await CanTakeOverHsmsAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
     }
 
-    // Whether the HSMs keep running when the supervisor ends. That is true since the release that introduced the
-    // servers' process, so this looks for that child.
-    private async Task<bool> DoHsmsSurviveAsync(CancellationToken cancel) =>
-        await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
+    // Whether this version may take over the HSMs. Those of `strongroom dev`, which has no servers' process, end with their supervisor.
+    private async Task<bool> CanTakeOverHsmsAsync(CancellationToken cancel) =>
+        await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name && !TooOldPrograms.IsFromTooOld(child));
 
     // Asks the supervisor and then the servers to reload. The servers need not answer: if they don't, they are still
     // starting, and will read the files anyway.

@@ -1,7 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
-using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Processes.UserSeparation;
@@ -34,7 +33,7 @@ public sealed class SupervisorTakeOverTests : IDisposable
     {
         // While this lock is held, the product starts no supervisor.
         using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
-        using var foreign = new ForeignSupervisor(_machine, "0.10.0", "servers");
+        using var foreign = new ForeignSupervisor(_machine, "0.11.0", "servers");
 
         var takingOver = Control.TakeOverAsync(Cancel);
 
@@ -45,7 +44,8 @@ public sealed class SupervisorTakeOverTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.2.0", "hsm", "Stop it first: ")]
+    [InlineData("0.11.0", "hsm", "Stop it first: ")]
+    [InlineData("0.10.0", "servers", "Stop it first: ")]
     [InlineData(null, "hsm", "Stop it first: ")]
     [InlineData("99.0.0", "servers", "Use the programs in that folder.")]
     public async Task Supervisor_that_cannot_be_replaced_keeps_running(string? version, string child, string remedy)
@@ -56,7 +56,7 @@ public sealed class SupervisorTakeOverTests : IDisposable
         var refusal = await Control.TakeOverAsync(Cancel);
 
         var folder = Path.GetDirectoryName(ProcFiles.FindProgram(foreign.Id));
-        var shown = version ?? "0.1.0";
+        var shown = version ?? "unknown";
         var text = $"Version {shown} in {folder} still runs {_machine.Layout.Root}, not {InstalledPrograms.Version}.";
         Assert.NotNull(refusal);
         Assert.Equal(text, refusal.Message);
@@ -75,19 +75,6 @@ public sealed class SupervisorTakeOverTests : IDisposable
     }
 
     [Fact]
-    public async Task Release_that_cannot_renew_itself_is_killed_only_after_an_update()
-    {
-        using var foreign = new ForeignSupervisor(_machine, "0.10.0", "servers");
-
-        await Control.RenewAsync(Cancel);
-        Assert.True(foreign.IsRunning);
-        File.Delete(foreign.Program);
-        await Control.RenewAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
-
-        Assert.Equal(NamedShell.Killed, await foreign.ExitCodeAsync());
-    }
-
-    [Fact]
     public async Task Supervisor_counts_as_outdated_only_after_an_update()
     {
         using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
@@ -102,9 +89,10 @@ public sealed class SupervisorTakeOverTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.2.0", "hsm", false)]
-    [InlineData("0.11.0", "servers", true)]
-    public async Task Renewal_kills_no_release_that_renews_itself_or_whose_hsms_would_end(string version, string child, bool isAwaited)
+    [InlineData("0.10.0", "servers", "a version before 0.11.0")]
+    [InlineData("0.11.0", "hsm", "^$")]
+    [InlineData("0.11.0", "servers", "did not restart")]
+    public async Task Renewal_kills_no_supervisor(string version, string child, string refusal)
     {
         using var foreign = new ForeignSupervisor(_machine, version, child);
         File.Delete(foreign.Program);
@@ -112,7 +100,7 @@ public sealed class SupervisorTakeOverTests : IDisposable
 
         var failure = await FinishAsync(clock, new SupervisorControl(_machine.Layout, clock).RenewAsync(Cancel));
 
-        Assert.Equal(isAwaited, failure.Contains("did not restart", StringComparison.Ordinal));
+        Assert.Matches(refusal, failure);
         Assert.True(foreign.IsRunning);
     }
 
@@ -144,25 +132,17 @@ public sealed class SupervisorTakeOverTests : IDisposable
         Assert.Equal(128 + 15, await foreign.ExitCodeAsync());
     }
 
-    [Theory]
-    [InlineData(false, "did not start")]
-    [InlineData(true, "leaving: not stopped")]
-    public async Task Drop_restarts_a_release_that_cannot_stop_an_hsm_except_in_development(bool isDev, string message)
+    [Fact]
+    public async Task Drop_is_refused_when_the_supervisor_does_not_stop_the_hsm()
     {
-        // While this lock is held, the product starts no supervisor. So the restart fails after the stop.
         using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
-        using var foreign = new ForeignSupervisor(_machine, "0.2.0", "leaving");
-        if (isDev)
-        {
-            DevelopmentRecord.Default.Write(_machine.Layout);
-        }
-
+        using var foreign = new ForeignSupervisor(_machine, InstalledPrograms.Version, "leaving");
         var clock = new TestClock();
         var dropping = new SupervisorControl(_machine.Layout, clock).AwaitRemovedAsync(["leaving"], Cancel);
         await clock.NextWaitAsync();
 
-        Assert.Contains(message, await FinishAsync(clock, dropping), StringComparison.Ordinal);
-        Assert.Equal(isDev, foreign.IsRunning);
+        Assert.Contains("leaving: not stopped", await FinishAsync(clock, dropping), StringComparison.Ordinal);
+        Assert.True(foreign.IsRunning);
     }
 
     // Lets time pass until the work ends. Returns the message of its refusal, or an empty text.
