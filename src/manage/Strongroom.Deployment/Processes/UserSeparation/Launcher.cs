@@ -24,7 +24,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     /// <summary>Follows the output of an etcd that has ended with the exit code 0.</summary>
     internal const byte Success = 0;
 
-    /// <summary>The first line with which a caller asks for the list of <see cref="OutdatedProcess"/>. The launcher of release 0.10.0 answers nothing.</summary>
+    /// <summary>The first line with which a caller asks for the list of <see cref="OutdatedProcess"/>.</summary>
     internal const string OutdatedQuestion = "outdated";
 
     /// <summary>Asks whether the launcher lacks a change of its unit. The answer is the byte 1 or 0. The launcher of release 0.11.0 answers nothing.</summary>

@@ -251,7 +251,7 @@ public sealed class JobStepsTests : IAsyncDisposable
     [Theory]
     [InlineData(true, true, true)]
     [InlineData(true, false, false)]
-    [InlineData(false, true, false)]
+    [InlineData(false, false, false)]
     public async Task Upgrade_seals_an_hsm_only_when_a_person_was_warned(bool hasPerson, bool hasStopped, bool maySeal)
     {
         _hsm.Report = _hsm.Report with { Version = "0.11.0", RootOfTrust = "passphrase" };

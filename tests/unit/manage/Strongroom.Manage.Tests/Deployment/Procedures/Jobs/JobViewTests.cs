@@ -105,12 +105,10 @@ public sealed class JobViewTests
     public void Stopped_command_says_what_to_do_on_the_other_machine()
     {
         var lost = MemberOf("b", PartState.Working) with { Serves = false };
-        var old = MemberOf("b", PartState.Waiting) with { Version = new(0, 10, 0) };
         var elsewhere = MemberOf("a", PartState.NeedsPerson);
         var own = MemberOf("b", PartState.Waiting) with { IsHere = true };
 
         Assert.EndsWith(OwnCommand.Elsewhere("/d", "status"), RemedyOf(JobNames.Restart, lost));
-        Assert.EndsWith(OwnCommand.Elsewhere("/d", "upgrade"), RemedyOf(JobNames.Restart, old));
         Assert.Contains("Keep the old shares", RemedyOf(JobNames.Shares, lost));
         Assert.Contains("Keep the former one", RemedyOf(JobNames.Repository, lost));
         Assert.Contains("sends nothing to the receiver", RemedyOf(JobNames.Receiver, lost));
