@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Settings;

@@ -6,7 +6,6 @@ using Strongroom.Hsm.ClusterKeyRotation;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
-using Strongroom.Hsm.Settings;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Commits;

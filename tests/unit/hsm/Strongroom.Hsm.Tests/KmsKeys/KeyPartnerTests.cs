@@ -4,7 +4,6 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyPartners;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KmsKeys;
-using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;

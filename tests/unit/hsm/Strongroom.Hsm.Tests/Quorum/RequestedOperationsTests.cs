@@ -2,14 +2,12 @@ using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
-using Strongroom.Hsm.Tests.KmsKeys;
 using Strongroom.Hsm.Users;
 using static Strongroom.Hsm.Tests.Cluster.TestHsm;
 
