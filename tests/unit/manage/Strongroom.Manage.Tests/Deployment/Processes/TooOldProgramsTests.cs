@@ -36,7 +36,7 @@ public sealed class TooOldProgramsTests(TestHsm hsm)
 
         Assert.EndsWith("a version before 0.11.0 runs on this machine.", check.Message);
         Assert.Matches("^Make a backup.*stop all machines, install", check.Remedy);
-        Assert.Contains("protocol version before 4", progress.Printed);
+        Assert.Contains("Clients before 0.10.0", progress.Printed);
         Assert.Equal((check.Message, check.Remedy), (upgrade.Message, upgrade.Remedy));
         Assert.Empty(JobRecords.ListOpenIn(site.Stored));
         Assert.EndsWith("runs on this machine.", await FindStartRefusalAsync(site.Layout));

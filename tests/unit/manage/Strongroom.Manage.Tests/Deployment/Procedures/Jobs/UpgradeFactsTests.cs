@@ -23,7 +23,7 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
         Assert.Equal((false, "", ""), (facts.NeedsPerson, facts.NonServingMembers, facts.MissingVoters));
 
         var earlier = await CheckAsync("0.11.0");
-        Assert.Contains("Warning: Clients that speak a protocol version before 4", earlier);
+        Assert.Contains("Warning: Clients before 0.10.0", earlier);
         Assert.Contains("Line: A machine can go back to 0.11.0 without a restore", earlier);
         Assert.EndsWith($"Done: {TestHsm.Cluster} can be upgraded from 0.11.0 to {installed} after the steps above", earlier);
         Assert.EndsWith($"from {installed} to {installed}, without further steps on this machine", await CheckAsync(installed));
