@@ -3,7 +3,6 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Processes;
 using Strongroom.Metrics;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -99,7 +98,7 @@ public sealed class ClusterControl(Layout layout)
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {
-            throw new HsmRefusedException(nameof(Function.GetHsmReport), refused.Rv, TooOldPrograms.Cause);
+            throw new HsmRefusedException(nameof(Function.GetHsmReport), refused.Rv, OldestVersion.Cause);
         }
 
         if (reply.Format != HsmReport.Format)

@@ -1,6 +1,5 @@
 using System.Net;
 using Strongroom.Client;
-using Strongroom.Deployment.Processes;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -87,7 +86,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
             return new(place.Hsm, CloudHsmState.Active, Cause: "", place.Address, place.Zone)
             {
                 Version = info?.Version,
-                IsTooOld = TooOldPrograms.IsTooOld(info?.Version),
+                IsTooOld = OldestVersion.IsAfter(info?.Version),
                 RootOfTrust = info?.RootOfTrust,
                 Probe = probe,
             };
@@ -95,7 +94,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
 
         if (refusesProtocol)
         {
-            return new(place.Hsm, CloudHsmState.Degraded, TooOldPrograms.Cause, place.Address, place.Zone) { IsTooOld = true };
+            return new(place.Hsm, CloudHsmState.Degraded, OldestVersion.Cause, place.Address, place.Zone) { IsTooOld = true };
         }
 
         var isSealed = await IsSealedAsync(place, cancel);

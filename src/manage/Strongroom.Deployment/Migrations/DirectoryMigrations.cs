@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Migrations;
 /// <remarks>Commands open DIR while 0.11.0 still runs. A step to a later form must therefore wait until all machines can read that form.</remarks>
 public static class DirectoryMigrations
 {
-    private static readonly Version OldestThatMayRun = Version.Parse(TooOldPrograms.Oldest);
+    private static readonly Version OldestThatMayRun = Version.Parse(OldestVersion.Number);
 
     private static readonly Step[] Steps =
     [

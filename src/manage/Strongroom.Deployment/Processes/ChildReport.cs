@@ -50,4 +50,7 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 
     /// <summary>Whether it lacks them because the service has not started it.</summary>
     public bool IsOutsideUnit { get; init; }
+
+    /// <summary>Whether the process that has sent this report is too old to run beside this version.</summary>
+    internal bool IsFromTooOld => SenderVersion is null || OldestVersion.IsAfter(SenderVersion);
 }

@@ -8,6 +8,7 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Logs;
 using Strongroom.Deployment.Processes.Supervision;

@@ -1,7 +1,6 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Health.Rules;
 
@@ -20,9 +19,9 @@ internal static class VersionRules
 
         string Remedy(Part part)
         {
-            if (TooOldPrograms.IsTooOld($"{part.Version}"))
+            if (OldestVersion.IsAfter($"{part.Version}"))
             {
-                return $"It is too old to run beside {installed}. {TooOldPrograms.HowToStop}";
+                return $"It is too old to run beside {installed}. {OldestVersion.HowToStop}";
             }
 
             var upgrade = OwnCommand.Of("upgrade", "--dir", status.Directory);
@@ -39,7 +38,7 @@ internal static class VersionRules
     private static IEnumerable<Part> ListRunningParts(DeploymentStatus status)
     {
         // A machine names its version even while its HSM is sealed, or refuses this version's protocol.
-        var tooOld = (status.Machines?.Observed ?? []).Where(machine => !machine.IsOwn && TooOldPrograms.IsTooOld(machine.State?.Version));
+        var tooOld = (status.Machines?.Observed ?? []).Where(machine => !machine.IsOwn && OldestVersion.IsAfter(machine.State?.Version));
         Part?[] parts =
         [
             ParsePart("the process of the servers", status.ServersVersion, isHere: true),

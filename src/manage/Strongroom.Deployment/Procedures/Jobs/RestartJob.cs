@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Procedures.Jobs;

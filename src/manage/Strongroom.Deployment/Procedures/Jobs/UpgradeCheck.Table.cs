@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
 

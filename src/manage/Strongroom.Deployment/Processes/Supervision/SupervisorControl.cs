@@ -81,9 +81,9 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     {
         await TakeOverIfGoneAsync(cancel);
         var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
-        if (children.Any(TooOldPrograms.IsFromTooOld))
+        if (children.Any(child => child.IsFromTooOld))
         {
-            throw new RefusalException($"The supervisor of {layout.Root} can't restart itself, because {TooOldPrograms.Cause}.");
+            throw new RefusalException($"The supervisor of {layout.Root} can't restart itself, because {OldestVersion.Cause}.");
         }
 
         // Without the servers' process, no supervisor runs, or it is part of `strongroom dev`.
@@ -328,7 +328,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 
     // Whether this version may take over the HSMs. Those of `strongroom dev`, which has no servers' process, end with their supervisor.
     private async Task<bool> CanTakeOverHsmsAsync(CancellationToken cancel) =>
-        await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name && !TooOldPrograms.IsFromTooOld(child));
+        await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name && !child.IsFromTooOld);
 
     // Asks the supervisor and then the servers to reload. The servers need not answer: if they don't, they are still
     // starting, and will read the files anyway.

@@ -3,20 +3,14 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
 using Strongroom.Pkcs11;
 
-namespace Strongroom.Deployment.Processes;
+namespace Strongroom.Deployment.Procedures.Jobs;
 
 /// <summary>Finds the running programs of a deployment that this version can't work beside. A program that does not answer counts as stopped.</summary>
 public sealed class TooOldPrograms(Layout layout)
 {
-    /// <summary>The oldest version that can run beside this one.</summary>
-    internal const string Oldest = "0.11.0";
-
-    internal const string Cause = $"it runs a version before {Oldest}. `strongroom upgrade --check` prints the steps";
-
-    internal const string HowToStop = "Run `strongroom stop` there. Install this version before you start it again: docs/operate/upgrading.md";
-
     private const string ThisMachine = "this machine";
 
     private readonly ClusterControl _clusters = new(layout);
@@ -33,8 +27,8 @@ public sealed class TooOldPrograms(Layout layout)
         if (await AddOthersAsync(own, cancel) is [_, ..] found)
         {
             throw new RefusalException(
-                $"{InstalledPrograms.Version} can't start while a version before {Oldest} runs on {string.Join(", ", found)}.",
-                HowToStop
+                $"{InstalledPrograms.Version} can't start while a version before {OldestVersion.Number} runs on {string.Join(", ", found)}.",
+                OldestVersion.HowToStop
             );
         }
     }
@@ -51,14 +45,9 @@ public sealed class TooOldPrograms(Layout layout)
     /// <summary>Returns the names of the machines that run such a program. An HSM on an unlisted machine has its own name.</summary>
     internal async Task<string[]> FindAsync(CancellationToken cancel) => await AddOthersAsync(await AskThisMachineAsync(cancel), cancel);
 
-    internal static bool IsTooOld(string? version) => Version.TryParse(version, out var parsed) && parsed < Version.Parse(Oldest);
-
-    /// <summary>Whether the supervisor or the servers that have sent this report are too old.</summary>
-    internal static bool IsFromTooOld(ChildReport report) => report.SenderVersion is null || IsTooOld(report.SenderVersion);
-
     internal static RefusalException UpgradeRefusal(string[] found) =>
         new(
-            $"The cluster can't be upgraded while it serves, because a version before {Oldest} runs on {string.Join(", ", found)}.",
+            $"The cluster can't be upgraded while it serves, because a version before {OldestVersion.Number} runs on {string.Join(", ", found)}.",
             "Make a backup with the programs of that version. It is the only way back. Then stop all machines, install the new version on each, and start them. "
                 + "Have the passphrase or shares ready: docs/reference/upgrade-steps.md"
         );
@@ -80,14 +69,14 @@ public sealed class TooOldPrograms(Layout layout)
             return Age.Unknown;
         }
 
-        return IsFromTooOld(report) ? Age.TooOld : Age.Supported;
+        return report.IsFromTooOld ? Age.TooOld : Age.Supported;
     }
 
     private async Task<Age> AskAsync(HsmRecord hsm, CancellationToken cancel)
     {
         try
         {
-            return IsTooOld((await _clusters.ReportAsync(hsm, cancel)).Version) ? Age.TooOld : Age.Supported;
+            return OldestVersion.IsAfter((await _clusters.ReportAsync(hsm, cancel)).Version) ? Age.TooOld : Age.Supported;
         }
         catch (HsmRefusedException refused)
         {
@@ -113,7 +102,7 @@ public sealed class TooOldPrograms(Layout layout)
             var machines = cluster.Member is { } own ? Array.FindAll(new MachineList(layout, cluster).Known, machine => machine.Name != own.Name) : [];
             var states = Task.WhenAll(machines.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
             var hsms = await DescribeListeningHsmsAsync(cluster, cancel);
-            var oldMachines = machines.Zip(await states).Where(pair => IsTooOld(pair.Second?.Version)).Select(pair => NameOf(pair.First));
+            var oldMachines = machines.Zip(await states).Where(pair => OldestVersion.IsAfter(pair.Second?.Version)).Select(pair => NameOf(pair.First));
             var oldHsms =
                 from hsm in hsms
                 where hsm.IsTooOld

@@ -10,12 +10,11 @@ using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Machines;
-using Strongroom.Manage.Tests.Deployment.Procedures;
 using Strongroom.Manage.Tests.Deployment.Processes.Supervision;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
-namespace Strongroom.Manage.Tests.Deployment.Processes;
+namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
 
 [Collection(nameof(ScriptedClusters))]
 public sealed class TooOldProgramsTests(TestHsm hsm)
@@ -40,7 +39,7 @@ public sealed class TooOldProgramsTests(TestHsm hsm)
         Assert.Equal((check.Message, check.Remedy), (upgrade.Message, upgrade.Remedy));
         Assert.Empty(JobRecords.ListOpenIn(site.Stored));
         Assert.EndsWith("runs on this machine.", await FindStartRefusalAsync(site.Layout));
-        Assert.Equal(TooOldPrograms.Cause, (await new StatusReader(site.Layout).ReadHsmAsync(old.Name, Cancel)).Cause);
+        Assert.Equal(OldestVersion.Cause, (await new StatusReader(site.Layout).ReadHsmAsync(old.Name, Cancel)).Cause);
     }
 
     [Theory]
