@@ -89,8 +89,7 @@ static CK_RV begin(struct sr_session *s, uint64_t use, struct sr_call *call, sr_
   sr_begin_request request = {.session = s->id, .use = use, .mechanism = o->mechanism, .key = o->key};
   CK_RV rv = sr_exchange_begin(&s->caller, call, &request, reply);
   if (rv == CKR_OPERATION_ACTIVE) {
-    // No operation is open here. The one in the HSM is open because its end was lost, or because an HSM before 0.10.0
-    // got this Begin twice.
+    // No operation is open here. The one in the HSM is open because its end was lost.
     sr_call_end(call);
     sr_stream_cancel(s, use);
     rv = sr_exchange_begin(&s->caller, call, &request, reply);

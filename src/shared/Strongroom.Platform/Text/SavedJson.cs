@@ -46,7 +46,7 @@ public static class SavedJson
             });
         try
         {
-            return JsonSerializer.Deserialize(text, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+            return JsonSerializer.Deserialize(text, options.GetTypeInfo<T>());
         }
         catch (JsonException error)
         {

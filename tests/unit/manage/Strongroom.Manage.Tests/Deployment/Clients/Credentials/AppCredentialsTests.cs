@@ -176,7 +176,6 @@ public sealed class AppCredentialsTests : ApplicationSite
     public async Task Rotation_counts_the_overlap_from_the_approval_and_ends_that_of_the_previous_one()
     {
         AddShop();
-        Kms.Change(all => RevocationMark.Write(all, "shop", Start.AddDays(-1), RevocationMark.Finished));
         Site.Meanwhile = () => Site.Time.Pass(Hour);
         _formerEnd = (ulong)Start.AddHours(5).ToUnixTimeSeconds();
 
@@ -186,12 +185,24 @@ public sealed class AppCredentialsTests : ApplicationSite
         Assert.Equal("approve ReplacePassword shop 3600 CryptoUser; replace 3600 with a draft", Site.Calls);
         Assert.Equal(Start.AddHours(2), ReplacedKeys.EndOf(Kms.Records, ScriptedKms.IdOf("old")));
         Assert.Null(ReplacedKeys.EndOf(Kms.Records, first));
-        Assert.False(Applications.FindRevocation("shop")!.IsInForce);
 
         _formerEnd = 0;
         Assert.Equal((Start.AddHours(2), Start.AddHours(3)), await Confirmed.RotateAsync("shop", Out + "2", Hour, Cancel));
         string[] remaining = [first, Bundle.Read(Out + "2").AccessKeyId!];
         Assert.Equal(string.Join(' ', remaining.Order(StringComparer.Ordinal)), Kms.KeysOf("shop"));
+    }
+
+    [Fact]
+    public async Task Rotation_after_a_revocation_has_no_overlap_and_ends_the_revocation()
+    {
+        AddShop();
+        Kms.Change(all => RevocationMark.Write(all, "shop", Start.AddDays(-1), RevocationMark.Finished));
+
+        var (_, last) = await WithAdmin.RotateAsync("shop", Out, Hour, Cancel);
+
+        Assert.Equal(Start.AddSeconds(1), last);
+        Assert.Equal("approve ReplacePassword shop 1 CryptoUser; replace 1 with a draft", Site.Calls);
+        Assert.False(Applications.FindRevocation("shop")!.IsInForce);
     }
 
     [Theory]
