@@ -69,8 +69,8 @@ public sealed partial class Module
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { OnEpochKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
-        var migrations = new StoreMigrations(options, state, store.Committer, keys);
-        await migrations.RequireNoOldHsmAsync(cancel);
+        var migrations = new StoreMigrations(state, store.Committer, keys, options.TokenKeys);
+        await migrations.RequireNoOldHsmAsync(options.Hsm, options.RunsOldProgram, cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is { } epoch)
         {
             // Admins have accepted a store that may be an older copy. So discard what may be outdated: the KMS
@@ -82,7 +82,7 @@ public sealed partial class Module
             await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel);
         }
 
-        await migrations.RunAsync(cancel); // The first commit to an accepted store must be the one that begins the epoch.
+        await migrations.RunAsync(options.Notice, cancel); // The first commit to an accepted store must be the one that begins the epoch.
         return await ServeAsync(options, store, keys, state, live);
     }
 

@@ -12,7 +12,7 @@ namespace Strongroom.Hsm.Migrations;
 /// several HSMs at once. No step waits for stopped, sealed or lost members. A step to a later format must first find that format in
 /// <see cref="MembershipView.WrittenForm"/>, which rises only when every member can read it.
 /// </summary>
-internal sealed class StoreMigrations(ModuleOptions options, ClusterView state, Committer committer, ClusterKeys keys)
+internal sealed class StoreMigrations(ClusterView state, Committer committer, ClusterKeys keys, ITokenKeyFile tokenKeys)
 {
     // The format comes first, because it locks out the programs that can't read what follows.
     private Step[] Steps =>
@@ -23,7 +23,11 @@ internal sealed class StoreMigrations(ModuleOptions options, ClusterView state, 
 
     /// <summary>Makes sure that the steps stop no running HSM. An HSM of a version before 0.11.0 that starts later refuses the store.</summary>
     /// <exception cref="OldHsmException">Such an HSM is running.</exception>
-    public async Task RequireNoOldHsmAsync(CancellationToken cancel)
+    public async Task RequireNoOldHsmAsync(
+        string ownHsm,
+        Func<Member, ClusterCertificate, CancellationToken, Task<bool>> runsOldProgram,
+        CancellationToken cancel
+    )
     {
         if (state.Membership.WrittenForm >= FormRecord.Baseline || state.Membership.Certificate is not { } certificate)
         {
@@ -31,8 +35,8 @@ internal sealed class StoreMigrations(ModuleOptions options, ClusterView state, 
         }
 
         // A member's record shows the program of its last start. It may have been upgraded since, so ask the member.
-        Member[] suspects = [.. state.Membership.Members.Values.Where(member => member.Hsm != options.Hsm && member.RecordForm < FormRecord.Baseline)];
-        bool[] areOld = await Task.WhenAll(suspects.Select(member => options.RunsOldProgram(member, certificate, cancel)));
+        Member[] suspects = [.. state.Membership.Members.Values.Where(member => member.Hsm != ownHsm && member.RecordForm < FormRecord.Baseline)];
+        bool[] areOld = await Task.WhenAll(suspects.Select(member => runsOldProgram(member, certificate, cancel)));
         if (suspects.Where((_, index) => areOld[index]).MinBy(member => member.Hsm, StringComparer.Ordinal) is { } old)
         {
             throw new OldHsmException(old);
@@ -40,13 +44,13 @@ internal sealed class StoreMigrations(ModuleOptions options, ClusterView state, 
     }
 
     /// <exception cref="StoreException">The store can't be written. The HSM must not serve.</exception>
-    public async Task RunAsync(CancellationToken cancel)
+    public async Task RunAsync(Action<string> notice, CancellationToken cancel)
     {
         foreach (Step step in Steps)
         {
             if (await step.RunAsync(cancel))
             {
-                options.Notice($"migration {step.Number} of the store is done: {step.Purpose}");
+                notice($"migration {step.Number} of the store is done: {step.Purpose}");
             }
         }
     }
@@ -75,7 +79,7 @@ internal sealed class StoreMigrations(ModuleOptions options, ClusterView state, 
             return false;
         }
 
-        using var secrets = new KeyTokenSecrets(state.Kms, keys, options.TokenKeys);
+        using var secrets = new KeyTokenSecrets(state.Kms, keys, tokenKeys);
         KmsSecret[] missing = [.. state.Kms.Secrets.Values.Where(secret => secret.Epoch > 0 && !secrets.Epochs.Has(secret.Epoch))];
         foreach (KmsSecret secret in missing.OrderBy(secret => secret.Epoch))
         {

@@ -8,9 +8,6 @@ namespace Strongroom.Deployment.Procedures;
 /// <param name="Step">The name of the step that has begun last. It is a text for people.</param>
 public sealed record JournalEntry(string Command, string Cluster, string[] Options, string Step)
 {
-    /// <summary>How <see cref="Options"/> spells <c>--drill</c>, because 0.11.0 recognises a drill by this word.</summary>
-    public const string DrillOption = "--without-region-store";
-
     /// <summary>The <see cref="ProcedureStep.Id"/> of that step. It can be null in an entry of release 0.10.0.</summary>
     public string? StepId { get; init; }
 

@@ -177,7 +177,7 @@ internal static class RestoreCommand
                 backupOptions = backupOptions with { WithoutRegionStore = true };
             }
 
-            string[] drillOption = backupOptions.WithoutRegionStore ? [JournalEntry.DrillOption] : [];
+            string[] drillOption = backupOptions.WithoutRegionStore ? [OwnCommand.StoredDrillOption] : [];
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
             passphrase ??= ReadRootsPassphrase(parsed, pod, ceremony, backup.Cluster);
             var newHsm = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, backupOptions.Address, store).WithTypedOptions(parsed);

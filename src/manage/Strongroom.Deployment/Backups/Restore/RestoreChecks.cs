@@ -75,7 +75,8 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     }
 
     // The journal stores --drill under its former name, --without-region-store.
-    public static bool IsDrill(JournalEntry restore) => restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains(JournalEntry.DrillOption);
+    public static bool IsDrill(JournalEntry restore) =>
+        restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains(OwnCommand.StoredDrillOption);
 
     /// <summary>Warns if the ceremony's identity CAs differ from those of the backup.</summary>
     /// <remarks>The restore can go on after a confirmation, because the CAs may be lost, or the backup's manifest may be forged.</remarks>

@@ -5,6 +5,9 @@ namespace Strongroom.Deployment.Procedures.Reporting;
 /// </summary>
 public static class OwnCommand
 {
+    /// <summary>How the journal spells <c>--drill</c>, because 0.11.0 recognises a drill by this word.</summary>
+    public const string StoredDrillOption = "--without-region-store";
+
     public const string DirectoryVariable = "STRONGROOM_DIR";
 
     /// <summary>How the user calls <c>strongroom</c>. The program sets this once, when it starts.</summary>
@@ -35,7 +38,7 @@ public static class OwnCommand
         {
             "--from" => "--repository",
             "--key" => "--region-key",
-            JournalEntry.DrillOption => "--drill",
+            StoredDrillOption => "--drill",
             _ => stored,
         };
 
