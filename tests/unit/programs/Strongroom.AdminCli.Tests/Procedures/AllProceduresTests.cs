@@ -49,7 +49,7 @@ public sealed class AllProceduresTests : IDisposable
         ["restore"] =
             "check that the backup, create the HSM!, check that the HSM, load the backup!, forget the secrets, install the KMS, put the repository, let the admins accept",
         ["backup verify"] = "create the temporary folder, fetch, load the backup, let the admins accept, open every key, use a key, keep the HSM's audit log",
-        ["cluster key rotate"] = "check that the HSMs, begin a new epoch, wait until all records",
+        ["cluster key rotate"] = "begin a new epoch, wait until all records",
         ["kms rotate"] = "check that this server, enrol a new identity, wait until all records",
         ["pod ceremony prepare"] = "create the CAs, create the admins' keys, create the shares!, create the key of the backup!",
         ["pod ceremony create"] = "wait for etcd, set up, add the Service's names, create the applications' keys, make a backup, write the files",

@@ -220,7 +220,7 @@ public sealed class PoolHostsTests : IDisposable
             strongroom() {
                 printf %s "$*" >'{{_folder["call"]}}'
                 for last; do :; done
-                if [ "$1" = host ]; then printf written >"$last"; fi
+                if [ "$1" = hsm ]; then printf written >"$last"; fi
                 return {{exitCode}}
             }
             eval "$1"
