@@ -1,7 +1,9 @@
 using System.Net;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Hsms;
+using Strongroom.AdminCli.Tests.Supervision;
 using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Wire;
 
@@ -16,6 +18,7 @@ public sealed class ReadyCommandTests
         await using var machine = new AnsweringMachine();
         machine.Add();
         new EndpointSetup(machine.Layout, TimeProvider.System).CreateIfMissing(IPAddress.Loopback);
+        await using var servers = new ScriptedChildren(machine.Layout.ServersSocket, Array.Empty<ChildReport>());
 
         var printed = await Printed.RunAsync(machine.Layout.Root, "ready");
 
@@ -29,6 +32,7 @@ public sealed class ReadyCommandTests
         await using var machine = new AnsweringMachine();
         var locked = machine.Add("passphrase", HsmState.Sealed);
         machine.Add();
+        await using var servers = new ScriptedChildren(machine.Layout.ServersSocket, Array.Empty<ChildReport>());
 
         var usual = await Printed.RunAsync(machine.Layout.Root, "ready");
 
