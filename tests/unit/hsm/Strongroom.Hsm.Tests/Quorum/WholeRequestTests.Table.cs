@@ -19,6 +19,7 @@ public sealed partial class WholeRequestTests
         ["words"] = "they are the approvals",
         ["password"] = "the requester chooses it in any case, and anybody could test guesses against a listed hash",
         ["version"] = "it only detects a concurrent change",
+        ["tolerance"] = "it only adds a refusal, for a concurrent change",
         ["receipt"] = "it exists only after the approval, and the member verifies it",
         ["ownerRoot"] = OwnCas,
         ["manufacturerRoot"] = OwnCas,
@@ -52,7 +53,6 @@ public sealed partial class WholeRequestTests
         "KmsServerRequests",
         "MachineListRules", // WriteSharedRecord. SharedRecordGuardTests changes the fields of a machine.
         "MembershipRequests",
-        "QuorumGate",
         "QuorumGate",
         "QuorumGate",
         "QuorumGate",

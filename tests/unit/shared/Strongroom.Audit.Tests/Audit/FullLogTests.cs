@@ -107,13 +107,14 @@ public sealed class FullLogTests
         await test.Log.SettleAsync();
         Assert.Equal((before.Sequence, before.Unlogged + 50), (test.Log.ReadStatus().Sequence, test.Log.ReadStatus().Unlogged));
         clock.Advance(TimeSpan.FromDays(31));
-        await Waiting.UntilAsync(() => test.Entries().Any(e => e.Event.Operation == AuditOperation.AuditRefusals));
-        await test.Log.DisposeAsync();
-        Assert.Contains(
-            string.Create(CultureInfo.InvariantCulture, $"{before.Unlogged + 50} not logged"),
-            test.Entries().Last(e => e.Event.Operation == AuditOperation.AuditRefusals).Event.Detail,
-            StringComparison.Ordinal
+
+        // An older count can still be in a segment that is about to be deleted.
+        var count = string.Create(CultureInfo.InvariantCulture, $"{before.Unlogged + 50} not logged");
+        await Waiting.UntilAsync(() =>
+            test.Entries().Any(e => e.Event.Operation == AuditOperation.AuditRefusals && e.Event.Detail?.Contains(count, StringComparison.Ordinal) == true)
         );
+        await test.Log.DisposeAsync();
+        Assert.Contains(count, test.Entries().Last(e => e.Event.Operation == AuditOperation.AuditRefusals).Event.Detail, StringComparison.Ordinal);
         Assert.True(test.Verify().IsIntact, test.Verify().ToString());
     }
 
