@@ -7,7 +7,6 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Setup.Pods;
 
 namespace Strongroom.AdminCli.Backups;

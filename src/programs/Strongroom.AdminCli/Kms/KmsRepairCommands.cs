@@ -1,5 +1,4 @@
 using Strongroom.AdminCli.Approvals;
-using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.AdminCli.Kms;

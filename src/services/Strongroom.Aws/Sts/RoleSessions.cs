@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 using Strongroom.Aws.Serving;

@@ -5,10 +5,8 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.AdminCli.Tests.Stories;
 

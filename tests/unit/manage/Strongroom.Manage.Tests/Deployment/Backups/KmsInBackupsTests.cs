@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;

@@ -1,8 +1,6 @@
-using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.KeyRotation;
 using Strongroom.Deployment.Procedures;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters.KeyRotation;
