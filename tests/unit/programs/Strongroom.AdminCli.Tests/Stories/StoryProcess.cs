@@ -5,7 +5,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.Aws.Records;
 
 namespace Strongroom.AdminCli.Tests.Stories;

@@ -3,7 +3,6 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Manage.Tests.Deployment.Hsms;
-using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Catalog;
 
