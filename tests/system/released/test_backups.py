@@ -25,8 +25,9 @@ def test_backup_restores(pack: Path, name: str, tmp_path: Path) -> None:
     old, backup = tmp_path / "deployment", tmp_path / name
     header = backup.read_bytes().partition(b"\n")[0].decode()
     root_key = old / "hsms" / find(r"(hsm-[2-7a-z]{11})", header) / "root.key"
+    options = ["--without-kms"] if int(header.split()[1]) < 3 else []  # Such a backup has no KMS.
     with temporary_folder() as new:
-        new.run("restore --drill --backup", backup, "--root-key", root_key, "--ceremony", old / "ceremony")
+        new.run("restore --drill --backup", backup, "--root-key", root_key, "--ceremony", old / "ceremony", *options)
         new.run("store accept --as admin --as-password-file", old / "customer/admin.password")
 
         # Release 0.1 could keep the endpoint's CA in DIR/customer, which no backup contains.
