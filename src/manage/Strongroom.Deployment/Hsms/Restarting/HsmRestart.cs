@@ -239,6 +239,12 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     /// </summary>
     private async Task RequireSafeToStopAsync(DeployedCluster cluster, HsmRecord hsm, HsmStatus status, CancellationToken cancel)
     {
+        // The new program would wait for the other old HSMs, or migrate the store before anybody has made a backup.
+        if (status.Cause == OldestVersion.Cause)
+        {
+            throw new RefusalException($"{hsm.Hsm} is not restarted, because {OldestVersion.Cause}.");
+        }
+
         if (await FipsTrial.FindObstacleAsync(layout, status, cancel) is { } obstacle)
         {
             throw new RefusalException($"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.", FipsTrial.HowToRepair(layout));

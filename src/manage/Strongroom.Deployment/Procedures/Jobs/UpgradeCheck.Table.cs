@@ -10,14 +10,13 @@ public static class UpgradeCheck
     private const string AnyVersion = "1000.0.0";
 
     // An HSM of 0.11.0 keeps a client's version in no report, metric or log.
-    private const string OldClients =
-        $"Clients before 0.10.0 will be refused. This check has seen no client, because the HSMs don't record their versions. Check each client's version, and upgrade those first: {Steps}";
+    private const string OldClients = "Clients before 0.10.0 will be refused. This check has seen no client, because the HSMs don't record their versions.";
 
     // Each step applies to deployments below a version. It returns null if it does not concern this one.
     private static readonly (string Below, Func<UpgradeFacts, string?> Find)[] Table =
     [
         ("0.12.0", _ => "Many commands will refuse or fail where they only warned. Check your scripts against the breaking changes: CHANGELOG.md"),
-        ("0.12.0", _ => OldClients),
+        ("0.12.0", _ => $"{OldClients} Check each client's version, and upgrade those first: {Steps}"),
         (AnyVersion, facts =>
             StepIf(
                 facts.NeedsPerson && !facts.Settings.Contains("restart-unsealed"),
@@ -32,7 +31,7 @@ public static class UpgradeCheck
     {
         if (await new TooOldPrograms(layout).FindAsync(cancel) is [_, ..] tooOld)
         {
-            progress.Warning(OldClients);
+            progress.Warning($"{OldClients} New clients can't use this cluster yet, so upgrade the clients only after you have stopped it.");
             throw TooOldPrograms.UpgradeRefusal(tooOld);
         }
 

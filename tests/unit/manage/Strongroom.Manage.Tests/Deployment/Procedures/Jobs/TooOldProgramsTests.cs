@@ -2,6 +2,7 @@ using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms.Restarting;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Processes;
@@ -35,11 +36,24 @@ public sealed class TooOldProgramsTests(TestHsm hsm)
 
         Assert.EndsWith("a version before 0.11.0 runs on this machine.", check.Message);
         Assert.Matches("^Make a backup.*stop all machines, install", check.Remedy);
-        Assert.Contains("Clients before 0.10.0", progress.Printed);
+        Assert.Matches("Clients before 0.10.0.*only after you have stopped it", progress.Printed);
         Assert.Equal((check.Message, check.Remedy), (upgrade.Message, upgrade.Remedy));
         Assert.Empty(JobRecords.ListOpenIn(site.Stored));
         Assert.EndsWith("runs on this machine.", await FindStartRefusalAsync(site.Layout));
         Assert.Equal(OldestVersion.Cause, (await new StatusReader(site.Layout).ReadHsmAsync(old.Name, Cancel)).Cause);
+    }
+
+    [Fact]
+    public async Task Too_old_hsm_is_not_restarted()
+    {
+        await using var site = new ScriptedHsms();
+        var old = site.Add();
+        old.Refuse(Function.GetHsmReport, Ckr.FunctionNotSupported, "unknown function");
+        var restart = new HsmRestart(site.Layout, new RecordedHsmCommands(), new ChosenSteps(), TimeProvider.System, _ => { });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => restart.RunAsync(null, old.Name, Cancel));
+
+        Assert.Equal($"{old.Name} is not restarted, because {OldestVersion.Cause}.", refusal.Message);
     }
 
     [Theory]
