@@ -11,7 +11,7 @@ internal static class Fields
 {
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    // SkipValue alone would also accept maps, floats, tags and any depth.
+    // Without this check, SkipValue would also accept maps, floats, tags and any depth.
     private static readonly CborReaderState[] SimpleItems =
     [
         CborReaderState.UnsignedInteger,

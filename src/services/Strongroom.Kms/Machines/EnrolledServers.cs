@@ -30,7 +30,7 @@ internal sealed class EnrolledServers(RecordStore store, DeploymentRecords recor
         return machine is null || !store.IsShared || (_servers is [_, ..] servers && servers.Except([machine.Server]).All(HasRun));
     }
 
-    /// <summary>Throws if a machine runs a release that is too old. One that is stopped or lost is no obstacle.</summary>
+    /// <summary>Throws if a machine runs a release that is too old. A stopped or lost one does not count.</summary>
     public async Task RequireNoneOutdatedAsync(CancellationToken cancel)
     {
         // Asking a lost machine takes seconds, so the records are checked first.

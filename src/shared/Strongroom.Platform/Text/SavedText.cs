@@ -161,7 +161,7 @@ public static class SavedText
         return FaultOf(saved) is null ? Decode(saved) : throw Unreadable(path);
     }
 
-    // Callers refuse a file without blocks, or read it as DER. But they can't tell that zeros have split the blocks' dashes.
+    // Callers refuse a file without blocks, or read it as DER. But they don't detect that zeros have split the blocks' dashes.
     private static string DecodePem(string path, byte[] saved)
     {
         var text = Decode(saved);

@@ -105,7 +105,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             return await StartAndWaitAsync(stop);
         }
 
-        // A command may have started the program without its stand-in, so as the wrong user.
+        // A command may have started the program without `StandIn`. It then runs as the wrong user.
         var lacksStandIn = !program.IsReplaceable && program.StandIn is not null && !ChildProgram.IsEtcdStandIn(running);
         if (program.IsReplaceable || lacksStandIn)
         {

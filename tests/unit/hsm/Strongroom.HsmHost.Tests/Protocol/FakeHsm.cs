@@ -44,7 +44,7 @@ internal sealed class FakeHsm : IDisposable
 
     public string Id => $"hsm-{EndPoint.Port}";
 
-    /// <summary>What it answers to ListHsms; null: it refuses.</summary>
+    /// <summary>The reply to ListHsms. If null, the HSM refuses that call.</summary>
     public IReadOnlyList<FakeHsm>? Listed { get; set; }
 
     public string Zone { get; set; } = "zone-1";
