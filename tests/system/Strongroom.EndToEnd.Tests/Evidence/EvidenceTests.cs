@@ -92,9 +92,9 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 as_audrey strongroom audit list --hsm-key gone --operation DestroyObject | grep DestroyObject
                 search() { as_audrey strongroom audit list "$@" >found || [ $? = 2 ]; }
                 selects() { search "${@:3}" && grep -q "$1" found && ! grep "$2" found; }
-                selects DestroyObject CreateUser --key gone
+                selects DestroyObject CreateUser --hsm-key gone
                 selects DestroyObject CreateUser --operation DestroyObject
-                selects CreateUser DestroyObject --user carol
+                selects CreateUser DestroyObject --hsm-user carol
                 selects CKR_PIN_INCORRECT CKR_OK --result CKR_PIN_INCORRECT
                 selects CKR_PIN_INCORRECT CKR_OK --failures
                 search --since 2099-01-01T00:00:00Z

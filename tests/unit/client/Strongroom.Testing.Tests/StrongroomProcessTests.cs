@@ -60,7 +60,7 @@ public sealed class StrongroomProcessTests
     [InlineData("--account", "12", "12 digits")]
     [InlineData("--region", "moon", "not the name of a region")]
     [InlineData("--pin", "123", "USER:PASSWORD")]
-    [InlineData("--label", "a label that has more than 32 bytes", "at most 32")]
+    [InlineData("--token-label", "a label that has more than 32 bytes", "at most 32")]
     [InlineData("--endpoints", "s3", "all or own")]
     [InlineData("--pin", "two words:password", "name")]
     [InlineData("--port", "65536", "0 to 65535")]
