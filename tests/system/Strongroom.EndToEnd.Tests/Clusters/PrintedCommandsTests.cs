@@ -39,7 +39,7 @@ public sealed class PrintedCommandsTests : IDisposable
         Run(create, "a wrong one").MustFail("can't be opened");
         Run(create, RootsPassphrase, "").MustFail("Nothing was changed");
         Assert.Empty(_deployment.Status().GetProperty("hsms").EnumerateArray());
-        Run($"{Script} cluster csr").MustFail("There is no cluster");
+        Run($"{Script} cluster csr show").MustFail("There is no cluster");
 
         var (unseal, createAgain) = Two(Run(create, RootsPassphrase, Passphrase).MustFail("sealed"));
         Run(unseal, Passphrase).MustSucceed();
@@ -71,7 +71,7 @@ public sealed class PrintedCommandsTests : IDisposable
         Run(environment + AsUser + "generate-symmetric aes --label kept --key-length-bytes 32").MustSucceed();
 
         // The new HSM is also sealed with a passphrase, without an option for it, because the backed-up HSM was.
-        var restore = Only(Run($"{Script} backup"));
+        var restore = Only(Run($"{Script} backup create"));
         var (unsealNew, restoreAgain) = Two(Run(restore, RootsPassphrase, OtherPassphrase).MustFail("sealed"));
         Run(unsealNew, OtherPassphrase).MustSucceed();
         var accept = Only(Run(restoreAgain, RootsPassphrase, Passphrase));
