@@ -29,11 +29,6 @@ def test_backup_restores(pack: Path, name: str, tmp_path: Path) -> None:
     with temporary_folder() as new:
         new.run("restore --drill --backup", backup, "--root-key", root_key, "--ceremony", old / "ceremony", *options)
         new.run("store accept --as admin --as-password-file", old / "customer/admin.password")
-
-        # Release 0.1 could keep the endpoint's CA in DIR/customer, which no backup contains.
-        endpoint = new.path / "endpoint"
-        if (endpoint / "identities.sealed.imported").exists() and not (endpoint / "authority.key.imported").exists():
-            new.run("endpoint certificate renew --new-ca")
         new.wait_until_ready()
         if (new.path / "kms").exists():
             assert "Keys" in new.aws("kms").list_keys()

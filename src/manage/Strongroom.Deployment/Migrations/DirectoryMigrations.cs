@@ -1,7 +1,9 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Migrations;
 
@@ -12,11 +14,11 @@ namespace Strongroom.Deployment.Migrations;
 /// <remarks>Commands open DIR while 0.11.0 still runs. A step to a later form must therefore wait until all machines can read that form.</remarks>
 public static class DirectoryMigrations
 {
-    private static readonly Version OldestThatMayRun = Version.Parse(OldestVersion.Number);
-
     private static readonly Step[] Steps =
     [
-        new(1, "turn the users, tokens and secrets of 0.1 into records", FirstReleaseFiles.Exist, layout => FirstReleaseFiles.Convert(layout, layout)),
+        new(1, "turn the users, tokens and secrets of 0.1 into records", FirstReleaseFiles.Exist, layout =>
+            FirstReleaseFiles.Convert(layout, CustomerCa(layout))
+        ),
         new(2, "move the trail of 0.4 out of the KMS's folder", KmsTrail.IsInKmsFolder, KmsTrail.Move),
         new(3, "enter the unfinished restores of 0.9 into the journal", RestoreMarkers.Exist, RestoreMarkers.MoveIntoJournal),
         new(4, "give the acceptance in a journal of 0.10 its id", AcceptanceStep.LacksId, AcceptanceStep.AddId),
@@ -35,14 +37,20 @@ public static class DirectoryMigrations
     }
 
     /// <summary>Migrates the servers' files of a restored backup, before they are moved into DIR. A backup has no files of the other steps.</summary>
-    internal static void RunOnRestored(Layout layout)
+    internal static void RunOnRestored(Layout layout, TimeProvider time)
     {
-        var step = Steps[0] with { Run = restored => FirstReleaseFiles.Convert(restored, layout) };
+        // 0.1 could keep the endpoint's CA in DIR/customer, which no backup contains. Without a CA, the endpoint would never get a certificate.
+        var step = Steps[0] with
+        {
+            Run = restored => FirstReleaseFiles.Convert(restored, CustomerCa(layout) ?? EndpointAuthority.GenerateFirst(time.GetUtcNow())),
+        };
         if (HasWork(step, layout.RestoredKms))
         {
             Run(step, layout.RestoredKms);
         }
     }
+
+    private static string? CustomerCa(Layout layout) => new EndpointFiles(layout).ReadCustomerAuthority();
 
     // A user who can't read the files does not see their form either.
     private static bool HasWork(Step step, Layout layout)
@@ -90,10 +98,10 @@ public static class DirectoryMigrations
                     $"The files of {layout.Root} must be migrated, but the program at {socket} does not answer, and may still use them.",
                     $"Repeat the command. If it fails again, first run:\n{OwnCommand.In(layout, "stop")}"
                 );
-            if (reports.Any(report => !Version.TryParse(report.SenderVersion, out var version) || version < OldestThatMayRun))
+            if (reports.Any(report => report.IsFromTooOld))
             {
                 throw new RefusalException(
-                    $"A version before {OldestThatMayRun} still runs {layout.Root}, and uses files that this version must migrate.",
+                    $"A version before {OldestVersion.Number} still runs {layout.Root}, and uses files that this version must migrate.",
                     $"Stop all machines, install this version on each, and start them. To stop this machine:\n{OwnCommand.In(layout, "stop")}"
                 );
             }

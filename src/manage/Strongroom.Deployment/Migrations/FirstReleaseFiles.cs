@@ -51,13 +51,13 @@ internal sealed class FirstReleaseFiles(Layout layout)
     }
 
     /// <summary>Writes this machine's copy of the records unless it exists, and renames the files to NAME.imported.</summary>
-    /// <param name="deployment">The DIR whose customer CA an endpoint without its own CA has used.</param>
-    public static void Convert(Layout layout, Layout deployment)
+    /// <param name="authority">The CA for an endpoint that has none of its own.</param>
+    public static void Convert(Layout layout, string? authority)
     {
         var files = new FirstReleaseFiles(layout);
         if (!files.HasRecords)
         {
-            var converted = files.Read(new EndpointFiles(deployment).ReadCustomerAuthority());
+            var converted = files.Read(authority);
             new EndpointFiles(layout).Records.Update(local => local.Version == 0 ? converted : local); // 0.11.0 may have been faster.
         }
 
@@ -82,7 +82,7 @@ internal sealed class FirstReleaseFiles(Layout layout)
 
     private JsonNode? ReadKeyStores() => ReadDecryptedJson(Xks, "xks")?["Stores"];
 
-    private LocalRecords Read(string? customerAuthority)
+    private LocalRecords Read(string? otherAuthority)
     {
         var hasEndpoint = HasFile(Identities);
         new EndpointFiles(layout).CreateFolder();
@@ -93,7 +93,7 @@ internal sealed class FirstReleaseFiles(Layout layout)
             return new(records, RecordHome.File);
         }
 
-        records = WithServices(WithEndpoint(records, customerAuthority), root.Id);
+        records = WithServices(WithEndpoint(records, otherAuthority), root.Id);
         return new(records, HasFile(CommonIdentitiesFile) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = HasFile(WithdrawnMarkerFile) };
     }
 
@@ -109,7 +109,7 @@ internal sealed class FirstReleaseFiles(Layout layout)
         return records;
     }
 
-    private RecordSet WithEndpoint(RecordSet records, string? customerAuthority)
+    private RecordSet WithEndpoint(RecordSet records, string? otherAuthority)
     {
         // A withdrawn server uses the common identities instead of its own. Changes that it has not shared are lost.
         var common = ReadDecrypted(CommonIdentitiesFile, "common identities");
@@ -118,7 +118,7 @@ internal sealed class FirstReleaseFiles(Layout layout)
         var sessionKeyFile = PathOf(HasFile(SessionKeyFile) ? SessionKeyFile : RootKeyFile);
         records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(sessionKeyFile)));
         var endpoint = new EndpointFiles(layout).Read();
-        var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? customerAuthority;
+        var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? otherAuthority;
         records = Setting.Write(records, Setting.CommonIdentities, common is null ? null : Encoding.UTF8.GetString(common));
         records = Setting.Write(records, Setting.EndpointAuthority, authority);
         records = Setting.Write(records, Setting.EndpointNames, endpoint?.Names);

@@ -191,7 +191,7 @@ public sealed class KmsInBackups(Layout layout)
             );
         }
 
-        DirectoryMigrations.RunOnRestored(layout);
+        DirectoryMigrations.RunOnRestored(layout, time);
         _waiting.BeginMove();
         if (LacksServer)
         {

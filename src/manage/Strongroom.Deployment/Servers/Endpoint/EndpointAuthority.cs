@@ -44,13 +44,15 @@ internal sealed class EndpointAuthority(EndpointFiles files)
             ChangeStoredCa(stored => RenewIfDue(ChooseCa(stored), now));
         }
 
-        string ChooseCa(string? stored) =>
-            KeepIfUsable(stored) ?? KeepIfUsable(files.ReadCustomerAuthority()) ?? GenerateCa(AuthorityGeneration.FirstName, now);
+        string ChooseCa(string? stored) => KeepIfUsable(stored) ?? KeepIfUsable(files.ReadCustomerAuthority()) ?? GenerateFirst(now);
     }
 
     /// <summary>Creates a CA with a new key. It replaces the present one, also on the other servers of the KMS.</summary>
     public void Create(DateTimeOffset now) =>
         ChangeStoredCa(text => GenerateCa(text is null ? AuthorityGeneration.FirstName : AuthorityGeneration.NameAfter(text), now));
+
+    /// <summary>Returns a new CA in the form of <see cref="Pem"/>, and does not store it.</summary>
+    public static string GenerateFirst(DateTimeOffset now) => GenerateCa(AuthorityGeneration.FirstName, now);
 
     private static string GenerateCa(string name, DateTimeOffset now)
     {
@@ -68,7 +70,7 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     public void Issue(IPAddress address, IReadOnlyList<string> names, DateTimeOffset now)
     {
         // A restored endpoint needs a certificate before its KMS has read the CA. A throwaway CA signs that one.
-        var caPem = Pem ?? GenerateCa(AuthorityGeneration.FirstName, now);
+        var caPem = Pem ?? GenerateFirst(now);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var certificate = SignCertificate(caPem, key, address, names, now);
         files.WriteIssued(caPem[..StartOfKey(caPem)], key.ExportPkcs8PrivateKeyPem() + "\n", certificate);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
@@ -108,12 +109,24 @@ public sealed class FirstReleaseFilesTests : EmptyDeployment
         Put("customer/customerCA.crt", "customer");
         Put("customer/customerCA.key", "its key");
 
-        DirectoryMigrations.RunOnRestored(Layout);
+        DirectoryMigrations.RunOnRestored(Layout, TimeProvider.System);
 
         var records = new EndpointFiles(Layout.RestoredKms).Records.Read();
         Assert.Equal("111122223333", Assert.Single(records.Identities()!.Accounts));
         Assert.Equal("customer\nits key\n", Setting.Read(records, Setting.EndpointAuthority));
         Assert.False(Has("endpoint"));
+    }
+
+    [Fact]
+    public void Restored_endpoint_whose_ca_is_not_in_the_backup_gets_a_new_one()
+    {
+        Seal("restored-kms/endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
+
+        DirectoryMigrations.RunOnRestored(Layout, TimeProvider.System);
+
+        var pem = Setting.Read(new EndpointFiles(Layout.RestoredKms).Records.Read(), Setting.EndpointAuthority);
+        using var authority = X509Certificate2.CreateFromPem(pem, pem);
+        Assert.True(authority.HasPrivateKey);
     }
 
     [Fact]
@@ -231,7 +244,7 @@ public sealed class FirstReleaseFilesTests : EmptyDeployment
 
     private LocalRecords Convert()
     {
-        FirstReleaseFiles.Convert(Layout, Layout);
+        FirstReleaseFiles.Convert(Layout, new EndpointFiles(Layout).ReadCustomerAuthority());
         return new EndpointFiles(Layout).Records.Local;
     }
 
