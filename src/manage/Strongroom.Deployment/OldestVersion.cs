@@ -8,7 +8,8 @@ internal static class OldestVersion
     /// <summary>Why a program that is too old can't be used.</summary>
     public const string Cause = $"it runs a version before {Number}. `strongroom upgrade --check` prints the steps";
 
-    public const string HowToStop = "Run `strongroom stop` there. Install this version before you start it again: docs/operate/upgrading.md";
+    public const string HowToStop =
+        "Make a backup with the old programs, and run `strongroom stop` there. Then install this version: docs/operate/upgrading.md";
 
     /// <summary>Whether <paramref name="version"/> is too old. False if it is not known.</summary>
     public static bool IsAfter(string? version) => Version.TryParse(version, out var parsed) && parsed < Version.Parse(Number);

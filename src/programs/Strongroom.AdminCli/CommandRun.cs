@@ -3,6 +3,7 @@ using Strongroom.AdminCli.Trail;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
+using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Volumes;
 
 namespace Strongroom.AdminCli;
@@ -37,6 +38,11 @@ internal static class CommandRun
             }
 
             DeploymentOwner.RequireReadableForReport(parsed);
+            if (ChangesDeployment(parsed))
+            {
+                await new TooOldPrograms(parsed.Layout()).RequireMayChangeAsync(cancel);
+            }
+
             await DirectoryOpening.MigrateAsync(parsed, cancel);
             using var commandLog = CommandLog.Begin(parsed);
             var code = 1;
@@ -88,6 +94,10 @@ internal static class CommandRun
 
         return 1;
     }
+
+    /// <summary>False for reports, for the commands that stop or unseal, and for those that only the supervisor runs.</summary>
+    internal static bool ChangesDeployment(ParseResult parsed) =>
+        DirectoryOpening.Migrates(parsed) && !parsed.CommandResult.Command.Hidden && CommandLog.IsLogged(CalledCommand.NameOf(parsed.CommandResult));
 
     private static int RefuseEmptyValues(ParseResult parsed)
     {

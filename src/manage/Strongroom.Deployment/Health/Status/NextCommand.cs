@@ -29,6 +29,7 @@ public static class NextCommand
             HsmRunState.Unaccepted => FormatCommand(directory, "store accept", "--cluster", hsm.Cluster),
             HsmRunState.Down when hsm.IsSilent => FormatCommand(directory, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm),
             HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
+            HsmRunState.Failed when hsm.Cause == OldestVersion.Cause => FormatCommand(directory, "upgrade", "--check"),
             HsmRunState.Down or HsmRunState.Failed => FormatCommand(directory, "logs", "--hsm", hsm.Hsm),
             _ => "",
         };

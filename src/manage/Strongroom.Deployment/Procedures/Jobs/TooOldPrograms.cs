@@ -33,6 +33,18 @@ public sealed class TooOldPrograms(Layout layout)
         }
     }
 
+    /// <summary>Refuses a change by programs that were installed over a running version that is too old.</summary>
+    public async Task RequireMayChangeAsync(CancellationToken cancel)
+    {
+        if (await AskAsync(layout.SupervisorSocket, cancel) == Age.TooOld)
+        {
+            throw new RefusalException(
+                $"{InstalledPrograms.Version} can't change {layout.Root} while a version before {OldestVersion.Number} runs on {ThisMachine}.",
+                OldestVersion.HowToStop
+            );
+        }
+    }
+
     /// <summary>Refuses an upgrade while the cluster serves, if a program is too old for that.</summary>
     internal async Task RequireNoneAsync(CancellationToken cancel)
     {

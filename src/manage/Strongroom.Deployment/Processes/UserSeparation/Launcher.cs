@@ -178,7 +178,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
 
     internal static ProcessStartInfo CreateStartInfo(string[] command, Dictionary<string, string> variables)
     {
-        // The shell joins both outputs in one pipe, searches the program's own PATH, and tells the caller if the program is missing.
+        // The shell joins both outputs in one pipe, searches the program's own PATH, and prints an error if the program is missing.
         var start = new ProcessStartInfo("/bin/sh", ["-c", """exec "$0" "$@" </dev/null 2>&1""", .. command]) { RedirectStandardOutput = true };
         foreach (var (name, value) in variables)
         {

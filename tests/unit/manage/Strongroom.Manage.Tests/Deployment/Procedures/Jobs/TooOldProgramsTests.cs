@@ -40,7 +40,9 @@ public sealed class TooOldProgramsTests(TestHsm hsm)
         Assert.Equal((check.Message, check.Remedy), (upgrade.Message, upgrade.Remedy));
         Assert.Empty(JobRecords.ListOpenIn(site.Stored));
         Assert.EndsWith("runs on this machine.", await FindStartRefusalAsync(site.Layout));
-        Assert.Equal(OldestVersion.Cause, (await new StatusReader(site.Layout).ReadHsmAsync(old.Name, Cancel)).Cause);
+        var status = await new StatusReader(site.Layout).ReadHsmAsync(old.Name, Cancel);
+        Assert.Equal(OldestVersion.Cause, status.Cause);
+        Assert.Matches("^strongroom upgrade .*--check", NextCommand.For(site.Layout.Root, status));
     }
 
     [Fact]
@@ -60,12 +62,13 @@ public sealed class TooOldProgramsTests(TestHsm hsm)
     [InlineData(null, true)]
     [InlineData("0.10.0", true)]
     [InlineData("0.11.0", false)]
-    public async Task Supervisor_that_is_too_old_blocks_the_start_until_stop_has_ended_it(string? version, bool isBlocked)
+    public async Task Supervisor_that_is_too_old_blocks_the_start_and_all_changes_until_stop_has_ended_it(string? version, bool isBlocked)
     {
         using var machine = new MachineFolder();
         using var supervisor = new ForeignSupervisor(machine, version, "servers");
 
         Assert.Equal(isBlocked, await FindStartRefusalAsync(machine.Layout) is not null);
+        Assert.Equal(isBlocked, await Record.ExceptionAsync(() => new TooOldPrograms(machine.Layout).RequireMayChangeAsync(Cancel)) is RefusalException);
         Assert.True(await new SupervisorControl(machine.Layout).StopAsync(Cancel));
         Assert.Null(await FindStartRefusalAsync(machine.Layout));
     }
