@@ -12,7 +12,7 @@ public static class DurableFile
 
     /// <summary>Replaces a file: writes a new file in the same directory, fsyncs it, renames it, and fsyncs the directory.</summary>
     /// <param name="mode">The mode of the file, independent of the umask; null: 0666 with the umask.</param>
-    /// <param name="draft">The temporary file, in the same directory; null: a name unique to this process.</param>
+    /// <param name="draft">The temporary file, in the same directory; null: a name unique to this thread.</param>
     /// <exception cref="IOException">A step failed. The old file still exists, unless only the fsync of the directory failed.</exception>
     public static void Replace(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft = null) =>
         Write(path, content, mode, draft, Rights.OfMode);
@@ -85,7 +85,7 @@ public static class DurableFile
 
     private static void Write(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft, Rights rights)
     {
-        var draftPath = draft ?? $"{path}.{Environment.ProcessId}.new";
+        var draftPath = draft ?? $"{path}.{Environment.ProcessId}-{Environment.CurrentManagedThreadId}.new";
         File.Delete(draftPath); // a killed process may have left it
         try
         {
