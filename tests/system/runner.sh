@@ -66,6 +66,9 @@ rm started
 suites "one quick 2 core flock --nonblock cores sleep 1" "two quick 1 core flock --nonblock cores true"
 check "no more of them run than there are cores" eval 'OMP_NUM_THREADS=1 ends_with 0 "2 passed, 0 failed"'
 
+suites "one quick 3 alone flock --nonblock cores sleep 1" "two quick 2 - flock --nonblock cores sleep 1" "three quick 1 alone flock --nonblock cores sleep 1"
+check "nothing runs beside a suite that must be alone" ends_with 0 "3 passed, 0 failed"
+
 mkdir -p artifacts/bin/Strongroom.Some.Tests/release
 cat >artifacts/bin/Strongroom.Some.Tests/release/Strongroom.Some.Tests <<'END'
 #!/bin/sh

@@ -42,5 +42,8 @@ fit_sample_into_time() {
 
 # Prints by how many seconds a suite prolongs the run.
 share_of_time() { # NAME
-    if needs_a_core "$1"; then echo $((seconds_of[$1] / cores)); else echo $((seconds_of[$1] / max_running)); fi
+    local sharing=$max_running
+    if needs_a_core "$1"; then sharing=$cores; fi
+    if runs_alone "$1"; then sharing=1; fi
+    echo $((seconds_of[$1] / sharing))
 }

@@ -30,6 +30,7 @@ start_suite() { # NAME
 }
 
 needs_a_core() { [[ " ${needs_of[$1]} " == *" core "* ]]; } # NAME
+runs_alone() { [[ " ${needs_of[$1]} " == *" alone "* ]]; } # NAME
 
 # Most suites wait for the programs, whose last compiler uses only one core. Until then, one suite at a time uses the other core.
 has_room_for() { # NAME
@@ -37,6 +38,7 @@ has_room_for() { # NAME
     [ ${#suite_of_job[@]} -lt "$max_running" ] || return
     if needs_a_core "$1" && [ ${#suite_of_job[@]} -ge "$cores" ]; then return 1; fi
     for name in "${suite_of_job[@]}"; do
+        if runs_alone "$name" || runs_alone "$1"; then return 1; fi
         if needs_a_core "$name"; then needs_a_core "$1"; else ! needs_a_core "$1"; fi || return
     done
     [[ ${tier_of[$1]} != build && " ${chosen[*]} " == *" programs "* && ${state_of[programs]:-running} == running ]] || return 0

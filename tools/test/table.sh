@@ -55,7 +55,7 @@ choose() { # NAME
     for need in ${needs_of[$name]}; do
         if [ "$need" = root ]; then
             need_root+=("$name")
-        elif [[ $need == core || $need == always ]]; then
+        elif [[ $need == core || $need == alone || $need == always ]]; then
             continue
         elif [ "${tier_of[$need]:-}" = build ]; then
             choose "$need"
